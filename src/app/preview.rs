@@ -37,12 +37,11 @@ fn render_preview(query: &ResolvedQuery) -> Option<()> {
     find("#simulator .sentence")?.set_text_content(Some(&run_summary(&scene.run)));
     find("#simulator .cap")?.set_text_content(Some(&scene.title()));
     render_reason(&scene.verdict)?;
-    find("#simulator .strip")?.set_class_name(if scene.title_is_failure() {
-        "strip bad"
-    } else {
-        "strip"
-    });
-    Some(())
+    let strip = find("#simulator .strip")?;
+    match scene.tone() {
+        Some(tone) => strip.set_attribute("data-tone", tone.name()).ok(),
+        None => strip.remove_attribute("data-tone").ok(),
+    }
 }
 
 /// Writes the steps and the notes as the components do.

@@ -4,7 +4,7 @@ use locksim_model::event::{LockValue, Node, RejectReason, Version, Write};
 use locksim_model::fault::Ppm;
 use locksim_model::{Duration, EventKind, ServerId, Time};
 
-use super::annotation::annotate;
+use super::annotation::{annotate, omissions};
 use super::run::Run;
 
 /// The first difference between two runs.
@@ -46,6 +46,7 @@ struct ComparedStep {
 /// If `per_server` is false, all servers are treated as one, and steps that set or remove a lock
 /// key are omitted. This allows comparing a multi-server run with a single-server run.
 fn comparable_steps(run: &Run, per_server: bool) -> Vec<(u32, ComparedStep)> {
+    let omissions = omissions(run);
     let steps = (1..).zip(annotate(run).into_iter().filter(|annotated| annotated.is_step));
     let steps = steps.filter_map(|(number, annotated)| {
         let event = run.trace.events.get(annotated.event)?;
@@ -55,6 +56,9 @@ fn comparable_steps(run: &Run, per_server: bool) -> Vec<(u32, ComparedStep)> {
             Node::Server(_) if !per_server => Node::Server(ServerId::FIRST),
             actor => actor,
         };
+        // The log also has a line for each omission.
+        let number = number
+            + omissions.partition_point(|omission| omission.next_event <= annotated.event) as u32;
         let step = ComparedStep { at: event.at, actor, kind: normalize_event(event.kind) };
         (per_server || !is_key_change).then_some((number, step))
     });

@@ -15,6 +15,7 @@
 //! | [`comparison`] | the point at which two runs diverge |
 
 pub mod annotation;
+pub mod assumption;
 mod boundary;
 pub mod comparison;
 pub mod diagnosis;

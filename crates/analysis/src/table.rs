@@ -1,12 +1,9 @@
 //! The comparison table: the outcome of every lock service in every scenario.
 
 use locksim_model::engine::{OutcomeTracker, StepBudget, World};
-use locksim_model::{
-    ClientId, Fault, FaultKind, OutcomeClass, RenewalPolicy, ServiceKind, Setup, StorageCheckKind,
-    WorkloadKind,
-};
+use locksim_model::{OutcomeClass, ServiceKind, Setup, StorageCheckKind, WorkloadKind};
 use locksim_params::presets::with_service_defaults;
-use locksim_params::{Params, Resolved, Scenario, schema};
+use locksim_params::{Params, Resolved, Scenario};
 
 /// Returns the service and scenario of each table cell, row by row, for the workload in which each
 /// client makes one update.
@@ -78,43 +75,6 @@ pub fn run_for_cell(
         && check != TableCheck::Fencing
         && !params.workload.is_scheduled();
     Params { storage, fence_reads, ..params }.resolve()
-}
-
-/// An assumption that a scenario's name does not state, although it can decide the outcome.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Assumption {
-    /// Client A works for longer than its lease, and nothing renews the lease.
-    NoRenewal,
-    /// Client A stops renewing when it sends its write.
-    RenewsUntilWrite,
-    /// Client A keeps working after its lease has expired by its own clock.
-    IgnoresExpiry,
-    /// Client A reaches only a bare majority of the servers.
-    BareMajority,
-    /// A replica takes over before it has received the lock.
-    LaggingReplica,
-}
-
-/// Returns the assumption that the run of a cell makes, if any.
-pub fn assumption(run: &Resolved) -> Option<Assumption> {
-    let (params, setup) = (run.params(), run.setup());
-
-    let hides_server =
-        |fault: &Fault| fault.kind == FaultKind::Partition && fault.target.server().is_some();
-    if setup.faults.iter().any(hides_server) {
-        Some(Assumption::BareMajority)
-    } else if params.scenario == Scenario::Failover && (schema::LAG.is_relevant)(params) {
-        Some(Assumption::LaggingReplica)
-    } else if !setup.profile().expires() {
-        None
-    } else if setup.clients[ClientId::A].renewal == RenewalPolicy::UntilWrite {
-        Some(Assumption::RenewsUntilWrite)
-    } else if params.scenario == Scenario::Partition && !params.abort_on_lease_loss {
-        Some(Assumption::IgnoresExpiry)
-    } else {
-        (params.scenario == Scenario::Overrun && !setup.has_renewals())
-            .then_some(Assumption::NoRenewal)
-    }
 }
 
 /// Returns whether the lease and the pause both have their default durations.

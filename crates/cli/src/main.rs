@@ -317,10 +317,14 @@ fn search(query: &ResolvedQuery, bounds: Bounds, budget: u64, format: Format) ->
     match format {
         Format::Text => {
             let summary = SearchSummary::new(run, bounds, &result);
+            let explanation = summary
+                .counterexample
+                .map(|run| Scene::new(run).verdict.to_string() + "\n")
+                .unwrap_or_default();
             let footer =
                 counterexample.map_or(summary.bounds, |query| format!("locksim run '{query}'"));
             replace_nbsp(&format!(
-                "{}.\nIs it possible that {}?\n{}: {}\n\n{footer}",
+                "{}.\nIs it possible that {}?\n{}: {}\n\n{explanation}{footer}",
                 summary.settings,
                 property_clause(bounds.property),
                 answer_label(summary.answer),

@@ -28,6 +28,19 @@ pub struct Causes {
     pub abandoned_renewals: Vec<AbandonedRenewal>,
 }
 
+impl Causes {
+    /// Returns the write that is sent in `event`, or that storage accepts or rejects in it.
+    pub fn write_at(&self, event: usize) -> Option<&SentWrite> {
+        let sent = &self.writes[..self.writes.partition_point(|write| write.event <= event)];
+        sent.iter().rfind(|write| write.event == event || write.arrival == Some(event))
+    }
+
+    /// Returns the last lease period of `client` that has begun by `at`.
+    pub fn period_at(&self, client: ClientId, at: Time) -> Option<&LeasePeriod> {
+        self.leases.iter().rfind(|period| period.lease.client == client && period.lease.from <= at)
+    }
+}
+
 /// An index into [`Causes::faults`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct FaultId(pub(crate) usize);
@@ -115,7 +128,7 @@ pub struct LockEndCause {
     pub period: Option<LeasePeriod>,
     /// The client by whose clock the lock had expired, if the server does not decide that.
     pub claimant: Option<ClientId>,
-    /// The outage that was going on.
+    /// The outage during which the lock ended, or which kept `claimant` from ending it when it could.
     pub outage: Option<FaultId>,
     /// The fault that ended the lock, unless it was released or its whole lease passed.
     pub fault: Option<EndingFault>,
@@ -145,6 +158,16 @@ pub struct SentWrite {
     pub fault: Option<FaultId>,
     /// The total delay that faults add.
     pub delay: Duration,
+}
+
+impl SentWrite {
+    /// The shortest delay that makes a write [slow](Self::is_slow).
+    pub const NOTICEABLE_DELAY: Duration = Duration::from_millis(300);
+
+    /// Returns whether the write arrives, but noticeably late because of a fault.
+    pub fn is_slow(&self) -> bool {
+        self.arrival.is_some() && self.delay >= SentWrite::NOTICEABLE_DELAY
+    }
 }
 
 /// A read whose reply the client used.

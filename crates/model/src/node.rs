@@ -213,7 +213,8 @@ impl Attempt {
     /// A client's first attempt.
     pub const FIRST: Attempt = Attempt(1);
 
-    pub(super) fn next(self) -> Attempt {
+    /// Returns the attempt after this one.
+    pub fn next(self) -> Attempt {
         Attempt(self.0.saturating_add(1))
     }
 }

@@ -334,8 +334,18 @@ impl Recorder {
                 .and_then(|period| self.early_expiry(period.lease, claimant)),
             _ => starting.map(EndingFault::Removal),
         };
-        let outage = self.effects.iter().find(|(effect, _)| matches!(effect, Effect::Outage(_)));
-        let outage = outage.map(|(_, id)| *id);
+        let due = match claimant {
+            Some(waiter) if self.profile.is_timed_by_waiters() => {
+                self.clients[waiter.index()].lease_observed_at + self.profile.granted_lease
+            }
+            _ => event.at,
+        };
+        let outage = self
+            .causes
+            .faults
+            .iter()
+            .find(|fault| fault.is_outage() && fault.span.contains(due))
+            .map(|outage| outage.id);
         self.causes.lock_ends.push(LockEndCause {
             event: self.events.len(),
             period,

@@ -239,6 +239,15 @@ impl Setup {
         self.clients[client].abort.max(self.renewal_abort)
     }
 
+    /// Returns whether the clients are leaders that keep working however long ago they lost the lock.
+    pub fn has_unaware_leaders(&self) -> bool {
+        self.workload.kind().is_leader()
+            && !self.client_rules.keys().reports_expiry
+            && self.client_ids().all(|id| {
+                self.abort_policy(id) == AbortPolicy::Never && !self.clients[id].checks_lease
+            })
+    }
+
     /// Returns whether `client` times its lease with its own clock.
     fn reads_clock(&self, client: ClientId) -> bool {
         self.clients[client].checks_lease || self.abort_policy(client) == AbortPolicy::OnLocalExpiry

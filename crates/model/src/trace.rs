@@ -141,6 +141,16 @@ impl Trace {
         self.events.len() > 2_000
     }
 
+    /// Returns the events that a fault causes immediately, if the one at `index` is among them.
+    pub fn effects_of(&self, index: usize) -> &[Event] {
+        let mut ranges =
+            self.causes.faults.iter().map(|fault| fault.event..fault.event + fault.event_count);
+        ranges
+            .find(|range| range.contains(&index))
+            .and_then(|range| self.events.get(range))
+            .unwrap_or_default()
+    }
+
     /// Returns the spans derived from the events, ordered by start time.
     pub fn spans(&self) -> Vec<Span> {
         let mut spans = SpanBuilder { spans: Vec::new(), open: Vec::new(), end: self.end };

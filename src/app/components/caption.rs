@@ -1,6 +1,7 @@
 //! The caption bar below the timeline.
 
 use leptos::prelude::*;
+use locksim_analysis::explanation::Tone;
 use locksim_analysis::quiz::{Answer, QuizQuestion};
 use locksim_view::diagram::Placement;
 use locksim_view::text::quiz::{answer_label, feedback};
@@ -34,7 +35,6 @@ pub fn Caption(
     let (url, run, player) = (use_url(), use_run(), use_player());
     let (quiz, timeline) = (use_quiz(), use_timeline());
     let shows_whole_run = move || player.progress().elapsed.is_none();
-    let class = move || if shows_violation(run, timeline) { "strip bad" } else { "strip" };
     let explanation = move || match (quiz.answered(), takeaway.get()) {
         _ if run.is_pending() => String::new(),
         (Some((question, answer)), None) => feedback(&question.puzzle, answer),
@@ -60,7 +60,7 @@ pub fn Caption(
             .filter(|verdict| !verdict.steps.is_empty())
     });
     view! {
-        <div class=class>
+        <div class="strip" data-tone=move || caption_tone(run, timeline)>
             <PlayButton />
             <div class="caption-text" aria-live="polite">
                 <p class="cap">{move || caption_text(run, player, timeline)}</p>
@@ -86,13 +86,16 @@ pub fn caption_text(run: RunState, player: PlayerState, timeline: TimelineState)
     }
 }
 
-/// Returns whether the caption reports a violation.
-pub fn shows_violation(run: RunState, timeline: TimelineState) -> bool {
-    !run.is_pending()
-        && match &timeline.frame().playhead {
-            Some(playhead) => playhead.describes_loss,
-            None => run.scene().title_is_failure(),
-        }
+/// Returns the name of the caption's tone, or `None` if it is neutral.
+pub fn caption_tone(run: RunState, timeline: TimelineState) -> Option<&'static str> {
+    if run.is_pending() {
+        return None;
+    }
+    let tone = match &timeline.frame().playhead {
+        Some(playhead) => playhead.describes_loss.then_some(Tone::Failure),
+        None => run.scene().tone(),
+    };
+    tone.map(Tone::name)
 }
 
 fn verdict(run: RunState, player: PlayerState) -> Verdict {

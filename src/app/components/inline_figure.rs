@@ -4,7 +4,7 @@ use leptos::prelude::*;
 use locksim_params::ResolvedQuery;
 use locksim_view::diagram::{Placement, Story};
 
-use crate::app::components::caption::{PlayButton, caption_text, shows_violation};
+use crate::app::components::caption::{PlayButton, caption_text, caption_tone};
 use crate::app::components::timeline::Timeline;
 use crate::app::context;
 use crate::app::context::{use_playback, use_player, use_run, use_timeline, use_url};
@@ -39,7 +39,7 @@ pub fn InlineFigure(
     view! {
         <p class="run-summary">{move || run.sentence()} " " <a href=href>"Open in the simulator"</a></p>
         <Timeline />
-        <div class="strip" class:bad=move || shows_violation(run, timeline)>
+        <div class="strip" data-tone=move || caption_tone(run, timeline)>
             <PlayButton />
             <p class="cap" aria-live="polite">{move || caption_text(run, player, timeline)}</p>
         </div>

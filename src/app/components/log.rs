@@ -78,7 +78,7 @@ fn Entries(
         let class = move || match current.get() {
             Some(current) if current == at => "current",
             Some(current) if current < at => "later",
-            _ if Some(event_index) == loss => "bad",
+            _ if loss.is_some() && event_index == loss => "bad",
             _ => "",
         };
         let markers = (1_u8..).zip(&marked).filter(|(_, line)| **line == Some(number));

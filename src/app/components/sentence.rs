@@ -87,7 +87,7 @@ fn ShortSentence() -> impl IntoView {
     let has_duration = move || (schema::PAUSE.is_relevant)(&url.query().params);
     let suffix = move || {
         let run = url.run();
-        granted_lease_suffix(run.setup()) + &short_scenario_suffix(run.params().scenario, &run)
+        granted_lease_suffix(&run) + &short_scenario_suffix(run.params().scenario, &run)
     };
     view! {
         <p class="sentence">
@@ -123,7 +123,7 @@ fn FullSentence() -> impl IntoView {
             if setup.profile().has_lease() && !setup.profile().expires() {
                 " (it never expires)".into()
             } else {
-                granted_lease_suffix(&setup)
+                granted_lease_suffix(&url.run())
             },
             if has_period { "" } else { "." },
             describe_storage_check(url.run().params(), implied)

@@ -3,14 +3,12 @@
 use std::time::Duration;
 
 use leptos::prelude::*;
-use locksim_analysis::table::{
-    Assumption, BatchClassifier, TableCheck, assumption, column_params, rows, run_for_cell,
-};
+use locksim_analysis::assumption::Assumption;
+use locksim_analysis::table::{BatchClassifier, TableCheck, column_params, rows, run_for_cell};
 use locksim_model::{OutcomeClass, ServiceKind, Setup};
 use locksim_params::{Keyword, Params, Resolved, Scenario};
-use locksim_view::text::table::{
-    check_description, check_label, column_check, durations, footnote,
-};
+use locksim_view::text::assumption::describe_assumption;
+use locksim_view::text::table::{check_description, check_label, column_check, durations};
 use locksim_view::text::{
     capitalize, outcome_description, outcome_label, scenario_name, service_name,
 };
@@ -82,7 +80,7 @@ fn Grid(params: Params, check: TableCheck, shown: RwSignal<Option<Position>>) ->
         if run.params().lease != column_params(&params, position.service).lease {
             return view! { <td><span class="none">"needs a lease"</span></td> }.into_any();
         }
-        let note = assumption(&run).map(|assumption| {
+        let note = Assumption::of_scenario(&run).map(|assumption| {
             if !assumptions.contains(&assumption) {
                 assumptions.push(assumption);
             }
@@ -173,7 +171,7 @@ fn Footnotes(params: Params, check: TableCheck, assumptions: Vec<Assumption>) ->
     });
     view! {
         <div class="footnotes small">
-            <ol>{assumptions.into_iter().map(|assumption| view! { <li>{footnote(assumption)}</li> }).collect_view()}</ol>
+            <ol>{assumptions.into_iter().map(|assumption| view! { <li>{describe_assumption(assumption)}</li> }).collect_view()}</ol>
             <p>
                 {own_durations.collect::<String>()}
                 <span hidden=check != TableCheck::Fencing || params.workload.is_scheduled()>

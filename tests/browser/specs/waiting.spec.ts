@@ -13,7 +13,7 @@ const next = (page: Page) => page.locator("#simulator [data-id=next]");
 const snapshot = (page: Page) =>
   page.evaluate(() => [
     document.querySelector<HTMLCanvasElement>("#simulator canvas")?.toDataURL(),
-    ...[".cap", ".explanation", ".reason", ".bad .cap"].map(
+    ...[".cap", ".explanation", ".reason", "[data-tone=failure] .cap", "[data-tone=luck] .cap", "[data-tone=safe] .cap"].map(
       (it) => document.querySelector(`#simulator ${it}`)?.textContent,
     ),
   ]);

@@ -149,7 +149,7 @@ impl FaultAnnotation {
             EventKind::HangEnded => FaultAnnotation::HangEnded,
             EventKind::ShutDown { releases } => FaultAnnotation::ShutDown { releases },
             EventKind::MessageDelayed { route, topic, by: delay } => {
-                let message = DelayedMessage { at, route, topic, delay };
+                let message = DelayedMessage { event: index, at, route, topic, delay };
                 let mut grants =
                     (0..run.tenures.len()).map(|tenure| run.delayed_grant(client, tenure));
                 FaultAnnotation::MessageDelayed {

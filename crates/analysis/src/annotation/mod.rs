@@ -9,6 +9,7 @@ mod client_view;
 mod cursor;
 mod fault;
 mod lock;
+mod omission;
 mod server;
 mod storage;
 mod tenure;
@@ -20,6 +21,7 @@ pub use fault::{FaultAnnotation, PausePhase, Reachability, ResumeState};
 pub use lock::{ExpiryAwareness, LockAnnotation, RenewalSeries};
 use locksim_model::event::Node;
 use locksim_model::{ClientId, Event, EventKind, RunEndReason, ServerId, Time};
+pub use omission::{Omission, OmissionKind, omissions};
 pub use server::ServerAnnotation;
 pub use storage::{StorageAnnotation, WriteAcceptance, WriteRejection};
 pub use tenure::{
@@ -91,7 +93,7 @@ pub fn annotate(run: &Run) -> Vec<AnnotatedEvent> {
         (&run.trace, RepetitionIndex::of(&run.trace), TraceCursor::new(run));
     let violation = run.first_violating_write().map(|write| write.event);
     let overlap = run.longest_work_overlap();
-    let (mut annotated, mut steps) = (Vec::new(), 0);
+    let (mut annotated, mut steps) = (Vec::new(), omissions(run).len());
     for (index, event) in trace.events.iter().enumerate() {
         let summary = match steps {
             _ if index + 1 == trace.events.len()

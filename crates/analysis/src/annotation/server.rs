@@ -1,6 +1,5 @@
 //! Annotations for faults of the lock service.
 
-use locksim_model::event::LockEndReason;
 use locksim_model::fault::Ppm;
 use locksim_model::{ClientId, Duration, Event, EventKind, OutageMode};
 
@@ -78,7 +77,7 @@ impl ServerAnnotation {
         let time_until = |end: EventKind| cursor.time_until(index, |kind| kind == end);
         Some(match kind {
             EventKind::ServerClockJumped { by } => {
-                ServerAnnotation::ClockJumped { by, displaced: run.displaced_holder(at) }
+                ServerAnnotation::ClockJumped { by, displaced: run.displaced_holder(index) }
             }
             EventKind::ServerClockSlewed { by, rate } => ServerAnnotation::ClockSlewed { by, rate },
             EventKind::LeaderLost => ServerAnnotation::LeaderLost,
@@ -89,15 +88,13 @@ impl ServerAnnotation {
                     .any(|tenure| tenure.span.from < at && tenure.span.to >= at),
             },
             EventKind::ReplicaPromoted { lag } => {
-                let loses_state = cursor.simultaneous_events(index).any(|it| {
-                    matches!(it.kind, EventKind::LockEnded { reason: LockEndReason::StateLost, .. })
-                });
+                let loses_state = run.displaced_holder(index).is_some();
                 let holder =
                     run.setup().client_ids().find(|&it| cursor.tracker.holds(it) && !loses_state);
                 ServerAnnotation::ReplicaPromoted {
                     lag,
                     holder,
-                    displaced: run.displaced_holder(at),
+                    displaced: run.displaced_holder(index),
                 }
             }
             EventKind::SplitBrainBegan { client, duration } => {
@@ -110,7 +107,7 @@ impl ServerAnnotation {
             EventKind::ServerUp => ServerAnnotation::Up,
             EventKind::OutageBegan { mode } => ServerAnnotation::OutageBegan {
                 mode,
-                displaced: run.displaced_holder(at),
+                displaced: run.displaced_holder(index),
                 duration: time_until(EventKind::OutageEnded),
             },
             EventKind::OutageEnded => ServerAnnotation::OutageEnded,

@@ -25,7 +25,7 @@ pub struct WriteAcceptance {
     pub write: Write,
     /// Whether the sender had lost the lock when the write arrived.
     pub is_late: bool,
-    /// Whether the write took much longer than the normal message latency.
+    /// Whether a fault has delayed the write noticeably.
     pub is_slow: bool,
     /// Whether the sender released the lock as soon as it sent the write.
     pub released_early: bool,
@@ -50,7 +50,7 @@ pub struct WriteRejection {
     /// Whether the sender had lost the lock when the write arrived. If not, storage rejected a
     /// client that had a valid lock or lease.
     pub is_late: bool,
-    /// Whether the write took much longer than the normal message latency.
+    /// Whether a fault has delayed the write noticeably.
     pub is_slow: bool,
     /// Whether the sender holds the lock, according to the service.
     pub has_lock: bool,
@@ -60,7 +60,7 @@ pub struct WriteRejection {
 
 impl StorageAnnotation {
     pub(super) fn of(cursor: &TraceCursor, index: usize) -> Option<StorageAnnotation> {
-        let (Event { at, kind, .. }, run) = (cursor.events()[index], cursor.run);
+        let (Event { kind, .. }, run) = (cursor.events()[index], cursor.run);
         let (tracker, last_writer) = (&cursor.tracker, cursor.tracker.last_writer());
         Some(match kind {
             EventKind::PeriodBegan { period } => StorageAnnotation::JobDue(period),
@@ -72,8 +72,8 @@ impl StorageAnnotation {
                 StorageAnnotation::Accepted(WriteAcceptance {
                     write,
                     is_late: accepted.is_late,
-                    is_slow: run.is_slow_write(&write, at),
-                    released_early: run.attempt_at(write.client, write.sent_at).released_at
+                    is_slow: accepted.sent.is_slow(),
+                    released_early: run.attempt_of(accepted.sent.event).released_at
                         == Some(write.sent_at),
                     is_duplicate: accepted.is_duplicate,
                     preserves_other_data: accepted.authors.len() > 1,
@@ -86,7 +86,7 @@ impl StorageAnnotation {
                     write,
                     reason,
                     is_late: run.rejected_writes.iter().find(|it| it.event == index)?.is_late,
-                    is_slow: run.is_slow_write(&write, at),
+                    is_slow: run.trace.causes.write_at(index)?.is_slow(),
                     has_lock: tracker.holds(write.client),
                     last_writer,
                 })

@@ -206,7 +206,7 @@ impl TenureAnnotation {
             EventKind::LockEnded { client, reason } => {
                 let (server_count, believes_held) =
                     (key_count(cursor, index, client), cursor.tracker.believes(client));
-                let end = classify_end(run, client, at);
+                let end = classify_end(run, index);
                 (
                     client,
                     TenureAnnotation::Ended(TenureEnd {
@@ -299,15 +299,14 @@ fn classify_handover(run: &Run, previous_index: usize, tenure: &Tenure) -> Hando
         reason => Handover::Lost {
             holder_continues: previous_holder.continues_without_lock()
                 && previous_holder.hold_ended_at > from,
-            lease_expired: reason == Some(LockEndReason::Expired)
-                && run.service_fault_at(previous.span.to).is_none(),
+            lease_expired: reason == Some(LockEndReason::Expired) && !run.is_displaced(previous),
         },
     }
 }
 
-fn classify_end(run: &Run, id: ClientId, at: Time) -> Option<TenureEndKind> {
+fn classify_end(run: &Run, event: usize) -> Option<TenureEndKind> {
     let index =
-        run.tenures.iter().position(|tenure| tenure.client == id && tenure.span.to == at)?;
+        run.tenures.iter().position(|tenure| tenure.end.is_some_and(|end| end.event == event))?;
     let (tenure, client) =
         (&run.tenures[index], run.attempts().find(|it| it.tenure == Some(index))?);
     let is_unacknowledged = client.write_sent_at.is_some() && client.write_reply_at.is_none();
@@ -318,7 +317,7 @@ fn classify_end(run: &Run, id: ClientId, at: Time) -> Option<TenureEndKind> {
             TenureEndKind::ReleasedEarly
         }
         LockEndReason::Expired if run.expired_by_clock_skew(tenure) => TenureEndKind::ClockSkew,
-        LockEndReason::Expired if run.service_fault_at(at).is_some() => TenureEndKind::ServiceFault,
+        LockEndReason::Expired if run.is_displaced(tenure) => TenureEndKind::ServiceFault,
         LockEndReason::Expired => classify_expiry(client, tenure),
         _ => TenureEndKind::Ordinary,
     })

@@ -20,7 +20,7 @@ pub enum WorkAnnotation {
     WriteSent {
         /// The fencing token sent with the write.
         token: Option<Token>,
-        /// Whether the write will take much longer than the normal message latency.
+        /// Whether a fault delays the write noticeably.
         is_slow: bool,
     },
     /// The client receives the reply to its write.
@@ -71,24 +71,17 @@ impl WorkAnnotation {
             EventKind::Read { value, .. } => {
                 WorkAnnotation::Read { value, role: read_role(run, me, at) }
             }
-            EventKind::WriteSent { token, .. } => {
-                let arrival = cursor.events()[index..].iter().find_map(|event| match event.kind {
-                    EventKind::WriteAccepted { write, .. }
-                    | EventKind::WriteRejected { write, .. }
-                        if (write.client, write.sent_at) == (me, at) =>
-                    {
-                        Some(run.is_slow_write(&write, event.at))
-                    }
-                    _ => None,
-                });
-                WorkAnnotation::WriteSent { token, is_slow: arrival.unwrap_or_default() }
-            }
+            EventKind::WriteSent { token, .. } => WorkAnnotation::WriteSent {
+                token,
+                is_slow: run.trace.causes.write_at(index)?.is_slow(),
+            },
             EventKind::WriteReplyReceived { accepted } => {
                 WorkAnnotation::WriteReplyReceived { accepted }
             }
             EventKind::Aborted { reason } => WorkAnnotation::Aborted {
                 reason,
-                has_lease: cursor.tracker.has_local_lease(me),
+                has_lease: cursor.tracker.has_local_lease(me)
+                    && !run.is_local_lease_expired(me, at),
                 has_lock: cursor.tracker.holds(me),
             },
             EventKind::Retrying => WorkAnnotation::Retrying,

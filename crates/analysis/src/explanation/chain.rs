@@ -1,16 +1,21 @@
 //! Chooses the tenure that decides a run, and puts the steps about it together.
 
+mod jobs;
+
+use locksim_model::causes::ObservedFault;
 use locksim_model::event::{AbortReason, LockEndReason, RejectReason, Write};
-use locksim_model::{ClientId, EventKind, FaultKind, OutcomeClass, Property, Time};
+use locksim_model::{ClientId, EventKind, OutcomeClass, Property, Time};
 
 use super::downtime::Downtime;
-use super::ending::{self, is_sent_in, sender, unread_writes};
-use super::faults::ObservedFault;
-use super::holder::{Fate, Holder};
+use super::ending::{self, unread_writes};
+
+use super::holder::{Fate, Holder, affects};
 use super::rival::{self, Succession};
-use super::step::{Ending, Missed, Rival, RivalAction, Step, StepKind, Takeover};
+use super::step::{
+    Ending, LockEnd, Missed, Protection, Rival, RivalAction, Step, StepKind, Takeover,
+};
 use crate::diagnosis::{Cause, Diagnosis, Finding};
-use crate::run::{AcceptedWrite, ClientAttempt, NEVER, RejectedWrite, Run, Tenure};
+use crate::run::{AcceptedWrite, ClientAttempt, NEVER, RejectedWrite, Run};
 use crate::sort::CompactSort as _;
 
 /// The steps that lead to the outcome of a run.
@@ -32,6 +37,10 @@ impl Chain {
     fn new(steps: impl IntoIterator<Item = Option<Step>>, tenure: Option<usize>) -> Chain {
         let mut steps: Vec<Step> = steps.into_iter().flatten().collect();
         steps.compact_sort_by_key(|step| step.event);
+        // Faults that share an effect would read the same.
+        steps.dedup_by(|one, other| {
+            one.event == other.event && one.fault().and(other.fault()).is_some()
+        });
         Chain { steps, tenure, is_fallback: false }
     }
 
@@ -54,7 +63,7 @@ pub(super) struct ChainBuilder<'a> {
     pub run: &'a Run,
     pub diagnosis: &'a Diagnosis,
     pub downtime: Option<&'a Downtime>,
-    pub faults: Vec<ObservedFault>,
+    pub faults: &'a [ObservedFault],
     /// The causes and conditions of the most severe violation, or the faults behind a leader's downtime.
     causes: Vec<Cause>,
 }
@@ -68,7 +77,7 @@ impl<'a> ChainBuilder<'a> {
             }
             (None, _) => diagnosis.causes(),
         };
-        ChainBuilder { run, diagnosis, downtime, faults: ObservedFault::all(run), causes }
+        ChainBuilder { run, diagnosis, downtime, faults: &run.trace.causes.faults, causes }
     }
 
     /// Returns the chain that explains the most severe violation, or why there is none.
@@ -94,7 +103,7 @@ impl<'a> ChainBuilder<'a> {
     }
 
     pub fn holder(&self, index: usize) -> Holder<'a> {
-        Holder::new(self.run, index, &self.faults, &self.causes)
+        Holder::new(self.run, index, &self.causes)
     }
 
     fn violation(&self, finding: &Finding) -> Option<Chain> {
@@ -103,22 +112,18 @@ impl<'a> ChainBuilder<'a> {
             Property::LostUpdate => {
                 let (accepted, victim) = self.lost_update(finding)?;
                 let ending = ending::overwrite(run, accepted, victim);
-                Some(
-                    self.conflict(
-                        [sender(run, &accepted.write), sender(run, &victim.write)],
-                        ending,
-                    ),
-                )
+                Some(self.conflict(
+                    [run.attempt_of(accepted.sent.event), run.attempt_of(victim.sent.event)],
+                    ending,
+                ))
             }
             Property::Duplicate => {
                 let second = run.accepted_writes.iter().find(|email| email.is_duplicate)?;
                 let first = self.first_email(&second.write)?;
-                Some(
-                    self.conflict(
-                        [first, sender(run, &second.write)],
-                        ending::duplicate(run, second),
-                    ),
-                )
+                Some(self.conflict(
+                    [first, run.attempt_of(second.sent.event)],
+                    ending::duplicate(run, second),
+                ))
             }
             Property::WorkOverlap => {
                 let ([first, next], ending) = self.work_overlap()?;
@@ -132,7 +137,7 @@ impl<'a> ChainBuilder<'a> {
             Property::LateWrite => {
                 let late = run.accepted_writes.iter().find(|accepted| accepted.is_late)?;
                 let ending = Some(ending::harmless_write(run, late));
-                Some(match sender(run, &late.write).tenure {
+                Some(match run.attempt_of(late.sent.event).tenure {
                     Some(index) => self.follow(index, None, ending),
                     None => self.fallback(ending),
                 })
@@ -170,7 +175,10 @@ impl<'a> ChainBuilder<'a> {
 
     fn first_email(&self, email: &Write) -> Option<&'a ClientAttempt> {
         let mut emails = self.run.accepted_writes.iter();
-        Some(sender(self.run, &emails.find(|first| first.write.period == email.period)?.write))
+        Some(
+            self.run
+                .attempt_of(emails.find(|first| first.write.period == email.period)?.sent.event),
+        )
     }
 
     /// Returns the attempts of `clients` at `at` that acquired the lock first and last.
@@ -260,37 +268,61 @@ impl<'a> ChainBuilder<'a> {
                 (disruption, lock) = (None, Some(release));
             }
         }
-        Chain::new([disruption, lock, rival, ending], Some(index))
+        let ending = ending.or_else(|| self.completion(&holder, &mut lock));
+        Chain::new([disruption, lock, rival, ending], Some(index)).with_job_start(&holder)
+    }
+
+    /// Returns the step in which a holder finishes its work, unless that goes without saying. Removes
+    /// the step about its `lock` if that then decides nothing.
+    fn completion(&self, holder: &Holder, lock: &mut Option<Step>) -> Option<Step> {
+        let (step, is_job) =
+            (ending::completion(self.run, holder)?, holder.attempt.period.is_some());
+        let is_isolated = matches!(step.kind, StepKind::Ending(_, Ending::Completes(Some(_))));
+        match lock.as_ref().map(|lock| &lock.kind) {
+            Some(StepKind::LockKept(_, Protection::DoneInTime { .. } | Protection::Connection))
+                if is_isolated =>
+            {
+                *lock = None
+            }
+            Some(
+                StepKind::LockKept(
+                    _,
+                    Protection::DoneInTime { .. }
+                    | Protection::MinimumHold
+                    | Protection::NotRevoked { covers_write: true, .. },
+                )
+                | StepKind::LockEnd(_, LockEnd::Released(_)),
+            ) => return None,
+            Some(StepKind::LockEnd(_, LockEnd::Expired { .. })) if is_job && is_isolated => {
+                *lock = None
+            }
+            _ => {}
+        }
+        (is_isolated || is_job && !self.run.trace.causes.write_at(step.event)?.is_slow())
+            .then_some(step)
     }
 
     /// Returns the step for the first write of an attempt that storage rejects.
     fn own_rejection(&self, attempt: &ClientAttempt) -> Option<Step> {
         let mut rejections = self.run.rejected_writes.iter();
-        let rejected =
-            rejections.find(|rejected| is_sent_in(self.run, &rejected.write, attempt))?;
+        let rejected = rejections.find(|rejected| self.run.is_sent_in(&rejected.sent, attempt))?;
         Some(ending::rejection(self.run, rejected))
     }
 
     /// Returns how an attempt ends in a run without a lost update or a duplicate.
     fn ending(&self, attempt: &ClientAttempt) -> Option<Step> {
         let run = self.run;
-        let end = run.tenures[attempt.tenure?].span.to;
-        let is_own = |write| is_sent_in(run, write, attempt);
-
-        let stops_it = |observed: &&ObservedFault| {
-            [FaultKind::Crash, FaultKind::Shutdown].contains(&observed.fault.kind)
-                && observed.fault.target.client() == Some(attempt.id)
-                && (end < observed.span.from && observed.span.from == attempt.hold_ended_at)
-        };
-        let late = || {
-            run.accepted_writes
-                .iter()
-                .find(|late| (late.at > end || late.is_late) && is_own(&late.write))
-        };
+        let holder = self.holder(attempt.tenure?);
+        let late = run.writes_of(attempt).find(|write| !write.has_lock);
+        let halt = self.faults.iter().find(|fault| {
+            holder.halt().is_some_and(|halt| halt.event == fault.event)
+                && holder.tenure.span.to < fault.span.from
+        });
         self.own_rejection(attempt)
-            .or_else(|| late().map(|late| ending::harmless_write(run, late)))
+            .or_else(|| late.map(|late| ending::harmless_write(run, late)))
+            .or_else(|| ending::reacquisition(run, attempt))
             .or_else(|| ending::abort(run, attempt))
-            .or_else(|| self.faults.iter().find(stops_it).map(fault_step))
+            .or_else(|| halt.map(fault_step))
     }
 
     fn follow_to_end(&self, index: usize) -> Chain {
@@ -316,8 +348,8 @@ impl<'a> ChainBuilder<'a> {
         }
     }
 
-    /// Returns the first tenure that is lost or aborted, or else the first that a fault threatens,
-    /// or else the first of all.
+    /// Returns the first tenure with an unguarded write, or else the first that is lost or aborted, or
+    /// else the first that a fault threatens, or else the first of all.
     fn most_eventful_tenure(&self) -> Option<usize> {
         let run = self.run;
         let aborted = run.attempts().filter_map(|attempt| attempt.aborted.and(attempt.tenure));
@@ -325,7 +357,8 @@ impl<'a> ChainBuilder<'a> {
             tenure.end_reason.is_some_and(|reason| reason != LockEndReason::Released)
         });
         let mut tenures = 0..run.tenures.len();
-        (aborted.chain(lost).min())
+        (ending::unguarded_write(run).and_then(|write| run.attempt_of(write.sent.event).tenure))
+            .or(aborted.chain(lost).min())
             .or_else(|| {
                 tenures
                     .clone()
@@ -336,10 +369,11 @@ impl<'a> ChainBuilder<'a> {
 
     fn rejection(&self, rejected: &RejectedWrite) -> Chain {
         let run = self.run;
-        let (attempt, ending) = (sender(run, &rejected.write), ending::rejection(run, rejected));
+        let (attempt, ending) =
+            (run.attempt_of(rejected.sent.event), ending::rejection(run, rejected));
         let last_writer = || {
             let last = run.accepted_writes.iter().rfind(|last| last.event < rejected.event)?;
-            Some(sender(run, &last.write))
+            Some(run.attempt_of(last.sent.event))
         };
         let other = match rejected.reason {
             RejectReason::Duplicate => self.first_email(&rejected.write),
@@ -362,39 +396,6 @@ impl<'a> ChainBuilder<'a> {
             }
             (None, _) => self.fallback(Some(ending)),
         }
-    }
-
-    fn missed_jobs(&self) -> Option<Chain> {
-        let (run, streak) = (self.run, self.run.longest_missed_streak());
-        let periods = streak.first()?.period..=streak.last()?.period;
-        let blocks_all = |tenure: &Tenure| {
-            let later = if tenure.span.from > streak[0].due { &streak[1..] } else { streak };
-            later.iter().all(|job| tenure.span.contains(job.due))
-        };
-        let blocker = run.tenures.iter().find(|tenure| blocks_all(tenure));
-        let missed = blocker.map_or(Missed::None, |_| Missed::Streak(streak.len()));
-        // The last job that is due and over while the lock is held shows the whole series.
-        let period = run.setup().workload.period().unwrap_or_default();
-        let last = streak
-            .iter()
-            .rfind(|job| blocker.is_some_and(|tenure| job.due + period <= tenure.span.to));
-        let skip =
-            rival::skip(run, 0, missed, |period| last.is_some_and(|job| job.period == period))
-                .or_else(|| rival::skip(run, 0, missed, |period| periods.contains(&period)));
-        let failed = run.attempts().filter(|attempt| attempt.period == Some(*periods.start()));
-        let blocking = || {
-            let at = run.trace.events[skip.as_ref()?.event].at;
-            run.tenures.iter().position(|tenure| tenure.span.contains(at))
-        };
-        let Some(index) = failed.filter_map(|attempt| attempt.tenure).min().or_else(blocking)
-        else {
-            return self.waiter(skip?, None);
-        };
-        let holder = self.holder(index);
-        let Fate { disruption, lock } = holder.fate();
-        let ending =
-            self.ending(holder.attempt).filter(|_| holder.attempt.period == Some(*periods.start()));
-        Some(Chain::new([disruption, lock, skip, ending], Some(index)))
     }
 
     fn stuck(&self) -> Option<Chain> {
@@ -439,9 +440,11 @@ impl<'a> ChainBuilder<'a> {
         if let Some(index) = blocking
             && matches!(gives_up.kind, StepKind::Rival(_, Rival::StopsPolling(_)))
         {
-            let Fate { disruption, lock } = self.holder(index).fate();
-            let earlier =
-                [disruption, lock].map(|step| step.filter(|step| step.event < gives_up.event));
+            let holder = self.holder(index);
+            let Fate { disruption, mut lock } = holder.fate();
+            let completion = self.completion(&holder, &mut lock);
+            let earlier = [disruption, lock, completion]
+                .map(|step| step.filter(|step| step.event < gives_up.event));
             return Some(Chain::new(earlier.into_iter().chain([Some(gives_up)]), Some(index)));
         }
         let grant =
@@ -450,7 +453,15 @@ impl<'a> ChainBuilder<'a> {
             event: tenure.event,
             kind: StepKind::Rival(waiter.id, Rival::UnusedGrant),
         });
-        self.waiter(gives_up, unused)
+        let mut chain = self.waiter(gives_up, unused)?;
+        // If the same fault has hit the holder, say what becomes of its write.
+        let last = run
+            .tenures
+            .iter()
+            .rposition(|tenure| tenure.span.from < at)
+            .filter(|_| chain.steps.len() < Chain::MAX_STEPS);
+        chain.steps.extend(last.and_then(|index| self.completion(&self.holder(index), &mut None)));
+        Some(Chain::new(chain.steps.into_iter().map(Some), None))
     }
 
     /// Builds the chain for a client that never gets the lock, although no holder is to blame.
@@ -458,7 +469,7 @@ impl<'a> ChainBuilder<'a> {
         let waiter = self.run.trace.events[failure.event].client()?;
         let matters = |observed: &&ObservedFault| {
             self.causes.contains(&Cause::Fault(observed.fault))
-                && observed.affects(waiter, self.run)
+                && affects(observed, waiter, self.run)
         };
         let room = Chain::MAX_STEPS - 1 - usize::from(aftermath.is_some());
         let faults = self.faults.iter().filter(matters).take(room).map(fault_step);

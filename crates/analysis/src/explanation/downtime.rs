@@ -88,7 +88,9 @@ impl Downtime {
             DowntimeCause::LockDelay => {
                 run.lock_delays.iter().any(|delay| delay.to > span.from && delay.from < span.to)
             }
-            DowntimeCause::MinimumHold | DowntimeCause::Polling => true,
+            DowntimeCause::MinimumHold => true,
+            // After an outage, the wait depends on timeouts rather than on the polling interval.
+            DowntimeCause::Polling => awaited.and_then(|tenure| tenure.end?.outage).is_none(),
         };
         let is_significant = |saved: Duration| saved * 20 > duration && saved >= MIN_REPORTED_DELAY;
         let is_responsible = |fault: &Fault| {
@@ -118,14 +120,14 @@ impl Downtime {
         let expiry = awaited.filter(|tenure| {
             end_reason == Some(LockEndReason::Expired)
                 && is_significant(tenure.span.to.since(span.from))
-                && run.service_faults.iter().all(|fault| !fault.span.contains(tenure.span.to))
+                && tenure.end.is_some_and(|end| end.outage.is_none())
         });
         let scans = matches!(setup.profile().protocol, Protocol::Sessions(rules) if rules.grace_period.is_zero());
         let late = expiry.filter(|tenure| {
-            let delay = tenure.span.to.since(tenure.lease_expired_at);
+            let period = tenure.end.and_then(|end| end.period);
             scans
-                && is_significant(delay)
-                && delay <= setup.handover_delay() + setup.max_latency() * 2
+                && period.is_some_and(|period| period.restarted_by.is_none())
+                && is_significant(tenure.span.to.since(tenure.lease_expired_at))
         });
         let waits =
             [expiry.map(|_| DowntimeCause::Expiry), late.map(|_| DowntimeCause::LateExpiry)];

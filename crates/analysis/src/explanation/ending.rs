@@ -1,22 +1,14 @@
 //! The last step of a causal chain: how a client's work ends, and what storage does with it.
 
-use locksim_model::event::{AbortReason, RejectReason, Write};
-use locksim_model::{Event, EventKind, StorageCheckKind, Time};
+use locksim_model::causes::SentWrite;
+use locksim_model::event::{AbortReason, MessageTopic, RejectReason};
+use locksim_model::fact::AbandonReason;
+use locksim_model::protocol::Protocol;
+use locksim_model::{Event, EventKind, FaultKind, Time};
 
+use super::holder::Holder;
 use super::step::{Ending, NearMissReason, Step, StepKind, StopReason, TokenPair, WriterState};
 use crate::run::{AcceptedWrite, ClientAttempt, RejectedWrite, Run};
-
-/// Returns the attempt in which a write was sent.
-pub(super) fn sender<'a>(run: &'a Run, write: &Write) -> &'a ClientAttempt {
-    // Without latency, the next attempt can start at the very time of the write.
-    let mut attempts = run.attempts().filter(|attempt| attempt.id == write.client);
-    let attempt = attempts.find(|attempt| attempt.write_sent_at >= Some(write.sent_at));
-    attempt.unwrap_or(run.first_attempt(write.client))
-}
-
-pub(super) fn is_sent_in(run: &Run, write: &Write, attempt: &ClientAttempt) -> bool {
-    write.client == attempt.id && std::ptr::eq(sender(run, write), attempt)
-}
 
 /// Returns the accepted writes that `accepted` replaces without having read them, oldest first.
 pub(super) fn unread_writes<'a>(run: &'a Run, accepted: &AcceptedWrite) -> &'a [AcceptedWrite] {
@@ -26,25 +18,24 @@ pub(super) fn unread_writes<'a>(run: &'a Run, accepted: &AcceptedWrite) -> &'a [
     writes.get(read..earlier).filter(|_| accepted.write.period.is_none()).unwrap_or_default()
 }
 
-fn writer_state(run: &Run, write: &Write, arrival: Time) -> WriterState {
-    let attempt = sender(run, write);
+fn writer_state(run: &Run, write: &SentWrite, arrival: Time) -> WriterState {
+    let (attempt, sent_at) = (run.attempt_of(write.event), run.trace.events[write.event].at);
     let lost_at = attempt.lock_lost_at.filter(|lost| *lost <= arrival);
     let was_paused = |lost: Time| {
-        let stale =
-            attempt.lease_expired_at.map_or(lost, |expiry| expiry.min(lost))..=write.sent_at;
+        let stale = attempt.lease_expired_at.map_or(lost, |expiry| expiry.min(lost))..=sent_at;
         run.trace.events.iter().any(|event| {
-            (event.client(), event.kind) == (Some(write.client), EventKind::Resumed)
+            (event.client(), event.kind) == (Some(attempt.id), EventKind::Resumed)
                 && stale.contains(&event.at)
         })
     };
-    if run.is_slow_write(write, arrival) {
+    if write.is_slow() {
         WriterState::Delayed
     } else if lost_at.is_some_and(was_paused) {
         WriterState::Resumed
     } else if lost_at.is_some()
         && run.setup().profile().has_lease()
-        && !run.setup().clients[write.client].checks_lease
-        && run.is_local_lease_expired(write.client, write.sent_at)
+        && !run.setup().clients[attempt.id].checks_lease
+        && run.is_local_lease_expired(attempt.id, sent_at)
     {
         WriterState::IgnoresExpiry
     } else {
@@ -54,33 +45,33 @@ fn writer_state(run: &Run, write: &Write, arrival: Time) -> WriterState {
 
 /// Returns the step in which `accepted` replaces `victim`.
 pub(super) fn overwrite(run: &Run, accepted: &AcceptedWrite, victim: &AcceptedWrite) -> Step {
-    let (write, is_fenced) =
-        (accepted.write, run.setup().check.kind() == StorageCheckKind::Fencing);
-    let writer = if sender(run, &write).tenure > sender(run, &victim.write).tenure {
-        WriterState::Successor(victim.write.client)
-    } else {
-        writer_state(run, &write, accepted.at)
-    };
-    let tokens = victim.write.token.zip(write.token).filter(|_| is_fenced);
+    let write = accepted.write;
+    let writer =
+        if run.attempt_of(accepted.sent.event).tenure > run.attempt_of(victim.sent.event).tenure {
+            WriterState::Successor(victim.write.client)
+        } else {
+            writer_state(run, &accepted.sent, accepted.at)
+        };
+    let tokens = victim.write.token.zip(write.token);
     let tokens = tokens.map(|(earlier, later)| TokenPair { earlier, later });
     let ending = Ending::Overwrite { writer, victim: victim.write.client, tokens };
     Step { event: accepted.event, kind: StepKind::Ending(write.client, ending) }
 }
 
 pub(super) fn duplicate(run: &Run, email: &AcceptedWrite) -> Step {
-    let ending = Ending::Duplicate(writer_state(run, &email.write, email.at));
+    let ending = Ending::Duplicate(writer_state(run, &email.sent, email.at));
     Step { event: email.event, kind: StepKind::Ending(email.write.client, ending) }
 }
 
 pub(super) fn rejection(run: &Run, rejected: &RejectedWrite) -> Step {
     let last = run.accepted_writes.iter().rfind(|last| last.event < rejected.event);
-    let writer = match (rejected.reason, last.map(|last| sender(run, &last.write))) {
+    let writer = match (rejected.reason, last.map(|last| run.attempt_of(last.sent.event))) {
         (RejectReason::VersionMismatch { .. }, Some(last))
-            if last.tenure < sender(run, &rejected.write).tenure =>
+            if last.tenure < run.attempt_of(rejected.sent.event).tenure =>
         {
             WriterState::Successor(last.id)
         }
-        _ => writer_state(run, &rejected.write, rejected.at),
+        _ => writer_state(run, &rejected.sent, rejected.at),
     };
     let ending = Ending::Rejection(writer, *rejected);
     Step { event: rejected.event, kind: StepKind::Ending(rejected.write.client, ending) }
@@ -89,25 +80,74 @@ pub(super) fn rejection(run: &Run, rejected: &RejectedWrite) -> Step {
 /// Returns the step for a write that arrives after its sender has lost the lock, in a run without a
 /// lost update or a duplicate.
 pub(super) fn harmless_write(run: &Run, accepted: &AcceptedWrite) -> Step {
+    let ending = Ending::HarmlessWrite(
+        writer_state(run, &accepted.sent, accepted.at),
+        near_miss(run, accepted),
+    );
+    Step { event: accepted.event, kind: StepKind::Ending(accepted.write.client, ending) }
+}
+
+fn near_miss(run: &Run, accepted: &AcceptedWrite) -> NearMissReason {
     let (write, at) = (accepted.write, accepted.at);
-    let next_tenure = sender(run, &write).tenure.map(|index| index + 1);
+    let next_tenure = run.attempt_of(accepted.sent.event).tenure.map(|index| index + 1);
     let successors = || run.attempts().filter(|other| other.tenure >= next_tenure);
     let is_alone = successors().all(|next| next.acquired_at > Some(at));
+    let is_down = is_alone && run.service_faults.iter().any(|fault| fault.span.contains(at));
     let next_reader = (run.reads.iter())
         .find(|read| successors().any(|next| next.read_at == Some(read.received_at)))
         .filter(|read| read.served_at >= at && read.client != write.client);
-    // No client waits for the lock of a job, so nothing has to keep one out.
-    let is_alone = is_alone && write.period.is_none();
-    let reason = if is_alone && run.lock_delays.iter().any(|delay| delay.contains(at)) {
+    let has_skipped = |other: &&ClientAttempt| {
+        other.period == write.period && other.skipped_at.is_some_and(|skipped| skipped <= at)
+    };
+    if is_alone && run.lock_delays.iter().any(|delay| delay.contains(at)) {
         NearMissReason::LockDelay
-    } else if is_alone && run.service_faults.iter().any(|fault| fault.span.contains(at)) {
+    } else if is_down && accepted.has_lease && !run.setup().restart_delay.is_zero() {
+        NearMissReason::RestartDelay
+    } else if let Some(other) = run.attempts().find(has_skipped) {
+        NearMissReason::AlreadySkipped(other.id)
+    } else if is_down {
         NearMissReason::ServerDown
     } else {
         next_reader
             .map_or(NearMissReason::NoConflict, |read| NearMissReason::BeforeRead(read.client))
+    }
+}
+
+/// Returns the first write that neither a valid lock nor another mechanism has kept from colliding.
+pub(super) fn unguarded_write(run: &Run) -> Option<&AcceptedWrite> {
+    let has_grace_period = run.setup().profile().has_grace_period();
+    let is_unguarded = |write: &&AcceptedWrite| {
+        if write.has_lock {
+            !write.has_lease
+                && !has_grace_period
+                && !run.is_lease_suspended(write.write.client, write.at)
+        } else {
+            near_miss(run, write).is_luck()
+        }
     };
-    let ending = Ending::HarmlessWrite(writer_state(run, &write, at), reason);
-    Step { event: accepted.event, kind: StepKind::Ending(write.client, ending) }
+    run.accepted_writes.iter().find(is_unguarded).filter(|_| !run.trace.outcome.is_protected)
+}
+
+/// Returns the step in which a holder's only write arrives under its lock.
+pub(super) fn completion(run: &Run, holder: &Holder) -> Option<Step> {
+    let write = run
+        .writes_of(holder.attempt)
+        .next()
+        .filter(|write| write.has_lock && write.has_lease && !run.workload().is_leader())?;
+    let obstacle = holder.obstacle(MessageTopic::Release, write.at).filter(|observed| {
+        observed.event < write.event
+            && (observed.is_outage() || observed.fault.kind == FaultKind::Partition)
+    });
+    let ending = Ending::Completes(obstacle.map(|observed| observed.fault.kind));
+    Some(Step { event: write.event, kind: StepKind::Ending(holder.client, ending) })
+}
+
+/// Returns the step in which a holder's library acquires the lock that it has just lost.
+pub(super) fn reacquisition(run: &Run, attempt: &ClientAttempt) -> Option<Step> {
+    let next = run.tenures.get(attempt.tenure? + 1)?;
+    let kind = StepKind::Ending(attempt.id, Ending::Reacquires(next.span.from));
+    (next.client == attempt.id && run.is_reacquired_by_renewal(next))
+        .then_some(Step { event: next.event, kind })
 }
 
 /// Returns the index of the event in which a holder aborts, and what stops it.
@@ -118,16 +158,25 @@ fn stop(run: &Run, attempt: &ClientAttempt) -> Option<(usize, StopReason)> {
         is_own(&event) && (event.at, event.kind) == (at, EventKind::Aborted { reason })
     })?;
     let setup = run.setup();
-    let confirmed_at = attempt.renewals.last().copied().or(attempt.acquired_at)?;
-    let is_past_deadline = setup.renewal_deadline().is_some_and(|limit| confirmed_at + limit <= at);
+    let mut abandoned = run.trace.causes.abandoned_renewals.iter();
+    let abandoned =
+        abandoned.find(|renewal| (renewal.client, renewal.attempt) == (attempt.id, attempt.number));
+    // The client of a key store has no timeout other than its lease.
+    let silence = if matches!(setup.profile().protocol, Protocol::Keys(_)) {
+        StopReason::LocalExpiry
+    } else {
+        StopReason::Timeout
+    };
+    let timeout = abandoned.map_or(silence, |renewal| match renewal.reason {
+        AbandonReason::Deadline => StopReason::RenewalDeadline,
+        AbandonReason::Errors => StopReason::Errors,
+    });
     let signal = run.trace.events[..index].iter().rev().filter(is_own).find_map(|event| {
         Some(match event.kind {
-            EventKind::LossDetected { .. } if setup.profile().is_timed_by_waiters() => {
-                StopReason::RenewalDeadline
+            EventKind::LossDetected { assumed: false, .. } if abandoned.is_none() => {
+                StopReason::Notified
             }
-            EventKind::LossDetected { assumed: false, .. } => StopReason::Notified,
-            EventKind::LossDetected { .. } if is_past_deadline => StopReason::RenewalDeadline,
-            EventKind::LossDetected { .. } | EventKind::Acquired { .. } => StopReason::Timeout,
+            EventKind::LossDetected { .. } | EventKind::Acquired { .. } => timeout,
             EventKind::SessionSuspended if event.at == at => StopReason::Disconnected,
             EventKind::LocalLeaseExpired if setup.profile().has_lease() => StopReason::LocalExpiry,
             _ => return None,
@@ -147,7 +196,8 @@ fn stop(run: &Run, attempt: &ClientAttempt) -> Option<(usize, StopReason)> {
 /// Returns the step in which a holder aborts its work or steps down, if it does.
 pub(super) fn abort(run: &Run, attempt: &ClientAttempt) -> Option<Step> {
     let (event, reason) = stop(run, attempt)?;
-    let has_lock = run.holds_lock(attempt.id, run.trace.events[event].at);
+    let at = run.trace.events[event].at;
+    let has_lock = run.holds_lock(attempt.id, at) && !run.is_local_lease_expired(attempt.id, at);
     Some(Step { event, kind: StepKind::Ending(attempt.id, Ending::Abort { reason, has_lock }) })
 }
 

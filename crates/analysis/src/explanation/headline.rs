@@ -1,6 +1,8 @@
 //! The outcome of a run, as the title of its verdict states it.
 
-use locksim_model::{ClientId, Duration, OutcomeClass, Property};
+use locksim_model::causes::FailedMessages;
+use locksim_model::event::{MessageTopic, Period};
+use locksim_model::{ClientId, Duration, FaultKind, OutcomeClass, Property};
 
 use super::chain::{Chain, lost_clients};
 use super::downtime::Downtime;
@@ -22,20 +24,22 @@ pub enum Headline {
     LeaseOverlap(Vec<ClientId>),
     /// Storage accepts a late write from these clients.
     LateWrite(Vec<ClientId>),
-    /// A late write does no damage, and is the only violation.
-    NearMiss(NearMissReason),
+    /// A late write does no damage, because it arrives during the lock-delay.
+    SavedByLockDelay,
     /// No client will ever do the remaining work. Contains the clients that wait or have given up.
     Stuck(Vec<ClientId>),
     /// A job that succeeds holds the lock for this long, so the next ones are missed.
     JobsBlocked(Duration),
+    /// The email of this job is never sent, but that of the next is.
+    JobMissed(Period),
     /// Every job is missed for this long.
     JobsMissed(Duration),
     /// These leaders step down while they hold the lock.
     Stepdown {
         /// The leaders.
         clients: Vec<ClientId>,
-        /// Whether none of them ever paused or hung.
-        were_healthy: bool,
+        /// What is wrong with them.
+        condition: LeaderCondition,
     },
     /// There is no leader for this long.
     NoLeader(Duration),
@@ -53,6 +57,17 @@ pub enum Headline {
     NothingLost,
     /// The simulation stopped before the outcome was decided.
     Unknown,
+}
+
+/// The condition of a leader that steps down.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum LeaderCondition {
+    /// Nothing is wrong with the leader itself.
+    Healthy,
+    /// It cannot reach the service.
+    Partitioned,
+    /// It has paused or hung.
+    Stalled,
 }
 
 impl Headline {
@@ -85,12 +100,21 @@ impl Headline {
             (Property::LateWrite, Some(Ending::HarmlessWrite(_, reason)), _)
                 if !run.workload().is_scheduled() =>
             {
-                Headline::NearMiss(reason)
+                if reason == NearMissReason::LockDelay {
+                    Headline::SavedByLockDelay
+                } else {
+                    Headline::NothingLost
+                }
             }
             // The time without a leader matters more than the step-down that caused it.
             (Property::Stepdown, _, Some(downtime)) => Headline::NoLeader(downtime.span.duration()),
             _ => Headline::of_violation(run, finding),
         }
+    }
+
+    /// Returns whether a partitioned leader steps down, which it is right to do.
+    pub(super) fn is_justified_stepdown(&self) -> bool {
+        matches!(self, Headline::Stepdown { condition: LeaderCondition::Partitioned, .. })
     }
 
     pub(super) fn of_violation(run: &Run, finding: &Finding) -> Headline {
@@ -109,10 +133,22 @@ impl Headline {
             Property::Stuck => Headline::Stuck(clients),
             Property::MissedJob => Headline::of_missed_jobs(run),
             Property::Stepdown => {
-                let mut attempts = run.attempts().filter(|attempt| clients.contains(&attempt.id));
-                let were_healthy =
-                    attempts.all(|attempt| attempt.pauses.is_empty() && attempt.hangs.is_empty());
-                Headline::Stepdown { clients, were_healthy }
+                let attempts = || run.attempts().filter(|attempt| clients.contains(&attempt.id));
+                let is_partition = |streak: &FailedMessages| {
+                    run.trace.causes[streak.fault].fault.kind == FaultKind::Partition
+                };
+                let condition = if attempts()
+                    .any(|attempt| !attempt.pauses.is_empty() || !attempt.hangs.is_empty())
+                {
+                    LeaderCondition::Stalled
+                } else if attempts().any(|attempt| {
+                    run.failed_messages(attempt, MessageTopic::Renewal).any(is_partition)
+                }) {
+                    LeaderCondition::Partitioned
+                } else {
+                    LeaderCondition::Healthy
+                };
+                Headline::Stepdown { clients, condition }
             }
             // A diagnosis never reports these.
             Property::Overwritten
@@ -129,11 +165,13 @@ impl Headline {
         let blocking = run.tenures.iter().find(|tenure| {
             streak.last().is_some_and(|job| tenure.span.contains(job.due))
                 && tenure.span.to != NEVER
+                && streak.len() > 1
                 && run.attempt_at(tenure.client, tenure.span.from).write_sent_at.is_some()
         });
         let period = run.setup().workload.period().unwrap_or_default();
         match blocking {
             Some(tenure) => Headline::JobsBlocked(tenure.span.duration()),
+            None if let [job] = streak => Headline::JobMissed(job.period),
             None => Headline::JobsMissed(period * streak.len() as u64),
         }
     }

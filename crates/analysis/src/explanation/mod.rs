@@ -7,27 +7,29 @@
 mod chain;
 mod downtime;
 mod ending;
-mod faults;
+
 mod headline;
 mod holder;
 mod notes;
 mod rival;
 mod step;
+mod tone;
 
 pub use chain::Chain;
 pub use downtime::{Downtime, DowntimeCause};
-pub use faults::ObservedFault;
-pub use headline::Headline;
+pub use headline::{Headline, LeaderCondition};
 use locksim_model::OutcomeClass;
 use locksim_model::engine::StepBudget;
 pub use notes::{Note, RetryOutcome, StepdownEffect};
 pub use step::{
-    Blocker, Disruption, Ending, ExpiryCause, LockEnd, Missed, NearMissReason, Progress,
-    Protection, Rival, RivalAction, Step, StepKind, StopReason, Takeover, TakeoverDelay, TokenPair,
-    WriterState,
+    Blocker, Disruption, Ending, ExpiryCause, ExpiryTimer, Leeway, LockEnd, Missed, NearMissReason,
+    Progress, Protection, Rival, RivalAction, Step, StepKind, StopReason, Takeover, TakeoverDelay,
+    TokenPair, WriterState,
 };
+pub use tone::Tone;
 
 use self::chain::ChainBuilder;
+use super::assumption::Assumption;
 use super::diagnosis::{Diagnosis, diagnose_within};
 use super::run::Run;
 
@@ -38,10 +40,14 @@ pub struct Explanation {
     pub diagnosis: Diagnosis,
     /// The outcome of the run.
     pub headline: Headline,
+    /// The tone of the headline, or `None` if the outcome is unknown.
+    pub tone: Option<Tone>,
     /// The steps that lead to the headline.
     pub chain: Chain,
     /// The causes, violations, downtime and caveats that the chain does not state.
     pub notes: Vec<Note>,
+    /// The assumptions that matter in this run, and that no step states.
+    pub assumptions: Vec<Assumption>,
 }
 
 /// Diagnoses and explains a run. This reruns the simulation without each candidate cause.
@@ -57,9 +63,9 @@ pub fn explain_within(run: &Run, budget: &StepBudget) -> Option<Explanation> {
 fn build_explanation(run: &Run, budget: &StepBudget) -> Explanation {
     let diagnosis = diagnose_within(&run.resolved, &run.trace, budget);
     // A leader should work continuously, so its downtime always matters. Other clients expect to
-    // wait, and for a scheduled job downtime matters only if a job is missed.
+    // wait, and for a scheduled job downtime matters only if several jobs in a row are missed.
     let reports_downtime = if run.workload().is_scheduled() {
-        run.trace.outcome.missed > 0
+        run.longest_missed_streak().len() > 1
     } else {
         run.workload().is_leader() && !run.trace.outcome.is_stuck()
             || diagnosis.class == OutcomeClass::Safe
@@ -69,5 +75,8 @@ fn build_explanation(run: &Run, budget: &StepBudget) -> Explanation {
     let chain = builder.chain();
     let headline = Headline::of(run, &diagnosis, downtime.as_ref(), &chain);
     let notes = notes::collect(&builder, &chain, &headline, budget);
-    Explanation { diagnosis, headline, chain, notes }
+    let tone = Tone::of(run, &headline, &chain, &notes);
+    let mut assumptions = Assumption::of_run(run, budget);
+    assumptions.retain(|assumption| !chain.has(|step| step.states(*assumption)));
+    Explanation { diagnosis, headline, tone, chain, notes, assumptions }
 }

@@ -1,18 +1,20 @@
 //! Collects what matters about a run but is not part of the chain that explains its headline.
 
+use locksim_model::causes::ObservedFault;
 use locksim_model::engine::{StepBudget, WhatIf};
 use locksim_model::event::{AbortReason, LockEndReason};
 use locksim_model::protocol::{Protocol, RenewMode};
 use locksim_model::{
-    ClientId, Duration, EventKind, FaultKind, OutcomeClass, Property, RunEndReason, Target,
+    ClientId, Duration, EventKind, Extent, Fault, FaultKind, Outcome, OutcomeClass, Property,
+    RunEndReason, Target,
 };
 use locksim_params::{RenewalChoice, schema};
 
 use super::chain::{Chain, ChainBuilder, lost_clients};
 use super::downtime::DowntimeCause;
-use super::ending::unread_writes;
-use super::faults::ObservedFault;
+use super::ending::{unguarded_write, unread_writes};
 use super::headline::Headline;
+use super::holder::affects;
 use super::step::{
     Ending, ExpiryCause, LockEnd, NearMissReason, Protection, Step, StepKind, StopReason,
     TakeoverDelay,
@@ -74,6 +76,19 @@ pub enum Note {
     Protected,
     /// The lock failed and nothing protects the data, but the writes happen not to collide.
     LuckyTiming,
+    /// This client writes without a valid lease or lock, but the writes happen not to collide.
+    UnguardedWrite(ClientId),
+    /// A late write would have replaced that of a waiter that has given up.
+    SparedWaiter {
+        /// The client that writes late.
+        writer: ClientId,
+        /// The time from the end of its lock until its write arrives.
+        lateness: Duration,
+        /// The waiter.
+        waiter: ClientId,
+    },
+    /// A write would be lost if this client's hang ended.
+    NeverResumes(ClientId),
     /// The pool happened to hand out the right connections.
     LuckyPool,
     /// This fault affects no client while it holds the lock.
@@ -88,6 +103,8 @@ pub enum Note {
     Stepdown(StepdownEffect),
     /// Every client has stepped down for good or exited, so none campaigns for leadership.
     NoCandidates,
+    /// This client leads again after stepping down, because it has kept the lock.
+    LeadsAgain(ClientId),
     /// This client becomes leader, at a time that the chain does not cover.
     LeaderChanges(ClientId),
     /// The longest downtime, with the reasons for it that are not stated yet.
@@ -103,6 +120,16 @@ pub enum Note {
     },
     /// The simulation was stopped before the run had ended.
     Truncated,
+}
+
+impl Note {
+    /// Returns whether the note says that only timing has saved the run.
+    pub(super) fn is_luck(&self) -> bool {
+        matches!(
+            self,
+            Note::LuckyTiming | Note::UnguardedWrite(_) | Note::NeverResumes(_) | Note::LuckyPool
+        )
+    }
 }
 
 /// What a client does after a failed attempt.
@@ -123,6 +150,8 @@ pub enum RetryOutcome {
 pub enum StepdownEffect {
     /// The run would also have been safe if the leader had continued.
     Unnecessary,
+    /// The leader is partitioned, so it cannot tell whether another has taken over.
+    Partitioned,
     /// The leader stepped down long after its lease had expired.
     TooLate,
     /// The run would have been unsafe if the leader had continued.
@@ -137,25 +166,37 @@ pub(super) fn collect(
     budget: &StepBudget,
 ) -> Vec<Note> {
     let run = builder.run;
-    let mut notes = Notes { run, builder, chain, noted: Vec::new(), list: Vec::new() };
+    let mut notes = Notes { run, builder, chain, budget, noted: Vec::new(), list: Vec::new() };
     let decisive = builder.diagnosis.decisive_finding();
     notes.add_unchecked_requests();
     if let Some(finding) = decisive {
         notes.add_causes(finding);
-        notes.add_details(finding, budget);
+        notes.add_details(finding);
     }
     for finding in builder.diagnosis.findings.iter().filter(|other| Some(*other) != decisive) {
         notes.add_violation(finding);
     }
     notes.add_storage_results(headline);
     let reacquired = run.tenures.iter().find(|tenure| run.is_reacquired_by_renewal(tenure));
-    notes.list.extend(reacquired.map(|tenure| Note::Reacquired(tenure.client)));
+    let is_stated = chain.has(|kind| matches!(kind, StepKind::Ending(_, Ending::Reacquires(_))));
+    notes
+        .list
+        .extend(reacquired.filter(|_| !is_stated).map(|tenure| Note::Reacquired(tenure.client)));
     let gave_up = run.first_attempts.iter().find(|first| {
         first.aborted.is_some_and(|(_, reason)| reason.was_waiting())
             && !run.is_recurring()
             && run.later_attempts.iter().any(|later| later.id == first.id)
     });
     notes.list.extend(gave_up.map(|waiter| Note::WaiterRetries(waiter.id)));
+    let second_term = run
+        .attempts()
+        .filter(|attempt| attempt.tenure.is_some() && attempt.tenure == chain.tenure)
+        .nth(1);
+    notes.list.extend(
+        second_term
+            .filter(|_| run.workload().is_leader())
+            .map(|leader| Note::LeadsAgain(leader.id)),
+    );
     notes.add_downtime(headline);
     if let Headline::NoProgress(_) = headline {
         let second = run
@@ -182,6 +223,7 @@ struct Notes<'a> {
     run: &'a Run,
     builder: &'a ChainBuilder<'a>,
     chain: &'a Chain,
+    budget: &'a StepBudget,
     /// The causes that a note has stated.
     noted: Vec<Cause>,
     list: Vec<Note>,
@@ -246,7 +288,7 @@ impl Notes<'_> {
     }
 
     /// Adds what the chain leaves out about the violation that it explains.
-    fn add_details(&mut self, finding: &Finding, budget: &StepBudget) {
+    fn add_details(&mut self, finding: &Finding) {
         let (run, outcome) = (self.run, &self.run.trace.outcome);
         match finding.property {
             Property::LostUpdate => self.add_other_overwrites(finding),
@@ -259,7 +301,14 @@ impl Notes<'_> {
                 self.list.push(Note::MissedJobs(outcome.missed))
             }
             Property::Stepdown if !outcome.is_unsafe() => {
-                self.list.push(Note::Stepdown(stepdown_effect(run, budget)))
+                let effect = stepdown_effect(run, self.budget);
+                let is_justified = Headline::of_violation(run, finding).is_justified_stepdown();
+                self.list
+                    .extend(is_justified.then_some(Note::Stepdown(StepdownEffect::Partitioned)));
+                self.list.extend(
+                    (!is_justified || effect != StepdownEffect::Unnecessary)
+                        .then_some(Note::Stepdown(effect)),
+                );
             }
             Property::Stuck => {
                 self.list.extend(has_no_candidates(run).then_some(Note::NoCandidates))
@@ -298,7 +347,9 @@ impl Notes<'_> {
             unstated.into_iter().partition(|cause| self.is_masked(*cause, finding));
         let has = |property| diagnosis.findings.iter().any(|other| other.property == property);
         let is_obvious = match finding.property {
-            Property::LateWrite => !diagnosis.class.is_violation(),
+            Property::LateWrite => {
+                !diagnosis.class.is_violation() || unguarded_write(run).is_some()
+            }
             Property::LeaseOverlap => {
                 has(Property::WorkOverlap)
                     || self.chain.takeover().is_some_and(|takeover| takeover.overlaps)
@@ -312,6 +363,11 @@ impl Notes<'_> {
             && causes.is_empty()
         {
             self.list.push(Note::OverlapUntil(overlap.clone(), client, reason));
+        } else if finding.property == Property::LateWrite
+            && causes.is_empty()
+            && let Some(note) = spared_waiter(run, self.budget)
+        {
+            self.list.push(note);
         } else if !is_obvious || !causes.is_empty() {
             self.list.push(Note::Violation(headline, causes));
         }
@@ -343,16 +399,16 @@ impl Notes<'_> {
         let has_ending = |matches: fn(&Ending) -> bool| {
             self.chain.has(|kind| matches!(kind, StepKind::Ending(_, ending) if matches(ending)))
         };
-        let is_explained =
-            has_ending(|ending| matches!(ending, Ending::HarmlessWrite(..) | Ending::Abort { .. }));
         if let Some(rejected) = run.rejected_writes.first() {
             if !has_ending(|ending| matches!(ending, Ending::Rejection(..))) {
                 self.list.push(Note::Rejection(*rejected));
             }
         } else if self.builder.diagnosis.class == OutcomeClass::Protected {
             self.list.push(Note::Protected);
-        } else if outcome.is_unsafe() && !is_explained {
-            self.list.push(Note::LuckyTiming);
+        }
+        let is_spared = self.list.iter().any(|note| matches!(note, Note::SparedWaiter { .. }));
+        if !self.chain.has(StepKind::is_luck) && !is_spared {
+            self.list.extend(self.luck());
         }
         let failed = self.chain.steps.iter().find_map(|step| match step.kind {
             StepKind::Ending(client, Ending::Rejection(..) | Ending::Abort { .. }) => Some(client),
@@ -366,13 +422,43 @@ impl Notes<'_> {
         }
     }
 
+    /// Returns how timing has saved a run without a lost update or a duplicate, if it has.
+    fn luck(&self) -> Option<Note> {
+        let (run, outcome) = (self.run, &self.run.trace.outcome);
+        if let Some(write) = unguarded_write(run) {
+            return Some(Note::UnguardedWrite(write.write.client));
+        }
+        let is_unchecked =
+            !run.is_recurring() && run.setup().clients.iter().all(|client| !client.checks_lease);
+        let overlaps = !(outcome.lease_overlap + outcome.work_overlap).is_zero()
+            || is_unchecked && run.longest_update_overlap().is_some();
+        if overlaps && !outcome.is_protected && outcome.rejected == 0 {
+            return Some(Note::LuckyTiming);
+        }
+        let is_endless =
+            |fault: &Fault| (fault.kind, fault.extent) == (FaultKind::Hang, Extent::Forever);
+        let hang = self
+            .builder
+            .faults
+            .iter()
+            .find(|observed| is_endless(&observed.fault) && !outcome.class().is_violation())?;
+        let extent = Extent::For(run.trace.end.since(hang.span.from));
+        let faults = run.setup().faults.filter_map(|_, fault| {
+            Some(if fault == hang.fault { Fault { extent, ..fault } } else { fault })
+        });
+        let resumed = Outcome::with_budget(&run.setup().with_faults(faults), self.budget);
+        hang.fault.target.client().filter(|_| resumed.lost_updates > 0).map(Note::NeverResumes)
+    }
+
     fn add_downtime(&mut self, headline: &Headline) {
         let Some(downtime) = self.builder.downtime else { return };
         let is_followed =
             downtime.last_tenure.is_some() && downtime.last_tenure == self.chain.tenure;
         let mut faults = self.take_unstated(downtime.faults.iter().copied().map(Cause::Fault));
         let mut causes = downtime.causes.clone();
-        causes.retain(|cause| !(is_followed && self.states_delay(*cause)));
+        causes.retain(|cause| {
+            !((is_followed || *cause == DowntimeCause::Polling) && self.states_delay(*cause))
+        });
         let is_partial =
             faults.len() + causes.len() < downtime.faults.len() + downtime.causes.len();
         let is_stated = matches!(headline, Headline::NoLeader(_) | Headline::NoProgress(_))
@@ -444,7 +530,7 @@ impl Notes<'_> {
             !self.noted.contains(&Cause::Fault(observed.fault))
                 && observed.fault.kind != FaultKind::ReleaseFailure
                 && self.run.tenures.iter().all(|tenure| {
-                    !observed.affects(tenure.client, self.run)
+                    !affects(observed, tenure.client, self.run)
                         || !observed.overlaps(tenure.span.from, tenure.span.to)
                 })
         };
@@ -466,6 +552,23 @@ fn is_notable(run: &Run, property: Property, condition: &Cause) -> bool {
         Cause::Setting(key) if key == &schema::WORK => !property.is_liveness(),
         Cause::Setting(key) => [&schema::LATENCY, &schema::DEADLINE, &schema::HOLD].contains(&key),
     }
+}
+
+/// Returns the note on a late write that is harmless only because a waiter has given up.
+fn spared_waiter(run: &Run, budget: &StepBudget) -> Option<Note> {
+    let (&waiter, late) = run
+        .trace
+        .outcome
+        .dropped
+        .first()
+        .zip(run.accepted_writes.iter().find(|write| write.is_late))?;
+    let lateness = late.at.since(run.attempt_of(late.sent.event).lock_lost_at?);
+    let patient = run.resolved.edit(|params| (params.tries, params.max_wait) = (None, None));
+    (Outcome::with_budget(patient.setup(), budget).overwritten > 0).then_some(Note::SparedWaiter {
+        writer: late.write.client,
+        lateness,
+        waiter,
+    })
 }
 
 fn retry_outcome(run: &Run, client: ClientId) -> RetryOutcome {

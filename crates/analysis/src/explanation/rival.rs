@@ -1,15 +1,16 @@
 //! The step of a causal chain that says what another client does meanwhile.
 
-use locksim_model::event::{AbortReason, LockEndReason, Period, SkipReason};
-use locksim_model::{ClientId, Duration, Event, EventKind, StorageCheck, Time};
+use locksim_model::causes::ObservedFault;
+use locksim_model::event::{AbortReason, LockEndReason, MessageTopic, Period, SkipReason};
+use locksim_model::{ClientId, Duration, Event, EventKind, FaultKind, StorageCheck, Time};
 
 use super::downtime::{Downtime, DowntimeCause};
-use super::ending::is_sent_in;
+
 use super::holder::Holder;
 use super::step::{
     Blocker, Missed, Rival, RivalAction, Step, StepKind, Takeover, TakeoverDelay, TokenPair,
 };
-use crate::run::{AcceptedWrite, ClientAttempt, Run, ServiceFault, ServiceFaultKind, Tenure};
+use crate::run::{AcceptedWrite, ClientAttempt, Run, Tenure};
 use crate::sort::CompactSort as _;
 
 /// A holder and the client that acquires the lock after it.
@@ -93,11 +94,6 @@ impl Succession<'_> {
         })
     }
 
-    fn writes_of(&self, attempt: &ClientAttempt) -> impl Iterator<Item = &AcceptedWrite> {
-        let writes = self.run.accepted_writes.iter();
-        writes.filter(move |accepted| is_sent_in(self.run, &accepted.write, attempt))
-    }
-
     /// Returns what the next client does after the event `acquired`, and its write if that is the point.
     fn action(&self, acquired: usize) -> (RivalAction, Option<&AcceptedWrite>) {
         let Succession { run, holder, next, .. } = *self;
@@ -116,7 +112,7 @@ impl Succession<'_> {
             let repeat = RivalAction::RepeatsJob { period, skew };
             return (if is_repeat { repeat } else { RivalAction::RunsJob(period) }, None);
         }
-        let write = self.writes_of(next).next();
+        let write = run.writes_of(next).next();
         let action = match (self.conflict, write) {
             (Some(conflict), Some(write)) if write.event < conflict.event => RivalAction::Writes,
             (Some(conflict), _) if next.acquired_at < Some(run.trace.events[conflict.event].at) => {
@@ -151,12 +147,19 @@ impl Succession<'_> {
         let Succession { run, holder, next, .. } = *self;
         let (end, requested_at) = (holder.tenure.span.to, self.waiting_since()?);
         let is_released = holder.tenure.end_reason == Some(LockEndReason::Released);
-        let free_from = if is_released { holder.attempt.hold_ended_at.min(end) } else { end };
-        let is_waited_for = |to: Time| free_from.max(requested_at) < to && to <= granted_at;
-        let is_outage = |fault: &ServiceFault| {
-            let is_restart = fault.kind == ServiceFaultKind::Restarted && !self.overlaps();
-            (fault.kind == ServiceFaultKind::Outage || is_restart && run.setup().servers() == 1)
-                && is_waited_for(fault.span.to)
+        let is_waited_for = |to: Time| end.max(requested_at) < to && to <= granted_at;
+        let is_outage = |observed: &ObservedFault| {
+            let is_restart = observed.fault.kind == FaultKind::Restart && !self.overlaps();
+            observed.is_outage() || is_restart && run.setup().servers() == 1
+        };
+        let is_awaited_outage =
+            |observed: &ObservedFault| is_outage(observed) && requested_at < observed.span.to;
+        let covers_expiry = |observed: &ObservedFault| {
+            holder.tenure.end.and_then(|end| end.outage) == Some(observed.id)
+        };
+        let blocks_request = |observed: &ObservedFault| {
+            is_awaited_outage(observed)
+                && (is_waited_for(observed.span.to) || covers_expiry(observed))
         };
         let polls = |downtime: &Downtime| {
             downtime.causes.contains(&DowntimeCause::Polling)
@@ -164,12 +167,16 @@ impl Succession<'_> {
         };
         if run.lock_delays.iter().any(|delay| is_waited_for(delay.to)) {
             Some(TakeoverDelay::LockDelay)
-        } else if self.downtime.is_some_and(polls) {
-            Some(TakeoverDelay::Polling)
+        } else if is_released
+            && holder
+                .obstacle(MessageTopic::Release, holder.tenure.span.from)
+                .is_some_and(is_awaited_outage)
+        {
+            Some(TakeoverDelay::BlockedRelease)
+        } else if run.obstacles(next.id).any(blocks_request) {
+            Some(TakeoverDelay::Outage)
         } else {
-            let outage = run.service_faults.iter().rfind(|fault| is_outage(fault))?;
-            let blocks_release = is_released && outage.span.to <= end;
-            Some(if blocks_release { TakeoverDelay::BlockedRelease } else { TakeoverDelay::Outage })
+            self.downtime.is_some_and(polls).then_some(TakeoverDelay::Polling)
         }
     }
 }
@@ -190,12 +197,21 @@ pub(super) fn skip(
     };
     let event = find(&[SkipReason::LockDenied, SkipReason::ServiceUnavailable])
         .or_else(|| find(&[SkipReason::Busy, SkipReason::LockLeaked]))?;
+    skip_at(run, event, missed)
+}
+
+/// Returns the step for `event`, if a client skips a job in it.
+pub(super) fn skip_at(run: &Run, event: usize, missed: Missed) -> Option<Step> {
     let skipped = run.trace.events[event];
     let EventKind::JobSkipped { period, reason } = skipped.kind else { return None };
     let client = skipped.client()?;
-    let asked_at = run.attempt_at(client, skipped.at).requested_at.unwrap_or(skipped.at);
+    let asked_at = run.attempt_of(event).requested_at.unwrap_or(skipped.at);
     let holds = |tenure: &&Tenure| tenure.span.from <= skipped.at && asked_at < tenure.span.to;
     let in_lock_delay = run.lock_delays.iter().any(|delay| delay.contains(asked_at));
+    let is_releasing = reason == SkipReason::Busy
+        && run
+            .failed_messages(run.attempt_of(event), MessageTopic::Release)
+            .any(|streak| streak.next_event <= event);
     let blocker = (run.tenures.iter().find(holds))
         .map(|tenure| {
             if tenure.span.contains(skipped.at) {
@@ -205,6 +221,7 @@ pub(super) fn skip(
             }
         })
         .or(in_lock_delay.then_some(Blocker::LockDelay));
+    let blocker = if is_releasing { Some(Blocker::OwnRelease) } else { blocker };
     // Only a holder can be said to block a whole series of jobs.
     let missed = match (missed, blocker) {
         (Missed::Streak(1), _) | (_, Some(Blocker::Holder(_))) => missed,
@@ -227,9 +244,20 @@ pub(super) fn gives_up(run: &Run, attempt: &ClientAttempt) -> Option<Step> {
                 if id == client)
     });
     let rival = match reason {
-        AbortReason::AttemptsExhausted => Rival::StopsPolling(
-            run.tenure_at(at).map(|tenure| tenure.client).filter(|holder| *holder != client),
-        ),
+        AbortReason::AttemptsExhausted => {
+            let holder =
+                run.tenure_at(at).map(|tenure| tenure.client).filter(|holder| *holder != client);
+            let is_unreachable = run.obstacles(client).any(|observed| {
+                observed.is_outage()
+                    && observed.event < event
+                    && observed.end_event.is_none_or(|end| event < end)
+            });
+            Rival::StopsPolling(if is_unreachable {
+                Some(Blocker::Outage)
+            } else {
+                holder.map(Blocker::Holder)
+            })
+        }
         _ => Rival::LosesSession { is_assumed: !was_removed },
     };
     Some(Step { event, kind: StepKind::Rival(client, rival) })

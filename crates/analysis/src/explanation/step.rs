@@ -2,11 +2,12 @@
 //! the run: what happened to it, why its lock ended or survived, what its rival did, and how it
 //! ended.
 
+use locksim_model::causes::ObservedFault;
 use locksim_model::event::{Period, SkipReason, Token};
-use locksim_model::{ClientId, Duration, Fault, FaultKind, ServerId};
+use locksim_model::{ClientId, Duration, Fault, FaultKind, ServerId, Time};
 use locksim_params::schema::name;
 
-use super::faults::ObservedFault;
+use crate::assumption::Assumption;
 use crate::diagnosis::Cause;
 use crate::run::RejectedWrite;
 
@@ -52,6 +53,8 @@ pub enum Disruption {
         /// What was left of the lease, if no other step says why so short a fault outlasts it.
         lease_left: Option<Duration>,
     },
+    /// Nothing does, and the holder starts this job.
+    None(Period),
     /// The holder's work takes this long.
     LongWork(Duration),
     /// The holder reaches only as many servers as a majority needs.
@@ -69,6 +72,8 @@ pub enum Progress {
     Acquired,
     /// It read the file, or started its job.
     Working,
+    /// It started its job, as an earlier step has said.
+    Started,
     /// It checked its lease and found it valid.
     Checked,
     /// It sent its write.
@@ -82,8 +87,8 @@ pub enum LockEnd {
     Expired {
         /// Why the holder neither renewed nor released the lock.
         cause: ExpiryCause,
-        /// Whether the lock has several servers, and expired on all of them.
-        on_all_servers: bool,
+        /// Who ends the lock, and when.
+        timer: ExpiryTimer,
     },
     /// The server's clock was set forward, so the lease expired early.
     ServerClock,
@@ -100,7 +105,7 @@ pub enum LockEnd {
     /// The lock did not survive a restart of the service.
     NotPersisted,
     /// The lock was revoked, by this fault.
-    Revoked(Option<ObservedFault>),
+    Revoked(ObservedFault),
     /// The connection that held the lock was closed.
     ConnectionClosed,
     /// TCP keepalive timed out on the connection that held the lock.
@@ -115,6 +120,19 @@ pub enum LockEnd {
     ReleasedEarly,
     /// The holder released the lock when it was shut down.
     ReleasedAtShutdown,
+}
+
+/// What times a lease that expires.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct ExpiryTimer {
+    /// The client that sees the lease pass and takes over, if no server expires it.
+    pub waiter: Option<ClientId>,
+    /// The kind of fault after which the lease is timed anew.
+    pub restarted_by: Option<FaultKind>,
+    /// Whether the lease expires during an outage, when nobody could acquire the lock anyway.
+    pub is_in_outage: bool,
+    /// Whether the lock has several servers, and expires on all of them.
+    pub on_all_servers: bool,
 }
 
 /// The reason why a holder neither renewed nor released its lock in time.
@@ -137,26 +155,20 @@ pub enum ExpiryCause {
     },
     /// The holder has stopped renewing, and its write is still in flight.
     WriteInFlight,
-    /// The holder renews, but no renewal succeeds in time.
-    RenewalsFailed,
+    /// A renewal fails because of a fault of this kind, and no other follows in time.
+    NoRetry(FaultKind),
+    /// No renewal fails, but the next one comes too late.
+    SlowRenewal,
     /// The holder has crashed.
     Dead,
     /// The holder has stopped without trying to release the lock.
     NotReleased,
-    /// The holder's release has not reached the service.
-    ReleaseLost {
-        /// Whether the holder had written before a network fault or an outage blocked the release.
-        has_written: bool,
-    },
+    /// A fault keeps the holder's release from the service.
+    ReleaseLost,
+    /// The holder is done, but too late for its release to arrive.
+    SlowRelease,
     /// The holder is done, and its minimum hold is longer than the lease.
     MinimumHold,
-    /// The holder has stopped, and the lease expires during an outage, so nobody waits for it.
-    DuringOutage,
-    /// The holder has stopped, and its lease is counted from the end of an outage.
-    AfterOutage {
-        /// Whether the holder has stopped without trying to release the lock.
-        keeps_lock: bool,
-    },
     /// The holder never learned of the grant in time.
     Unused,
 }
@@ -168,9 +180,11 @@ pub enum Protection {
     LongerLease {
         /// The kind of fault.
         kind: FaultKind,
-        /// Whether the holder also needs a renewal after the fault.
-        needs_renewal: bool,
+        /// Whether the holder renews the lease after the fault.
+        renews: bool,
     },
+    /// A fault of this kind stalls the work, but not the renewals.
+    RenewalDuring(FaultKind),
     /// Nothing happens to a leader, and the run ends before its first renewal.
     Undisturbed,
     /// The holder is done within one lease.
@@ -182,8 +196,8 @@ pub enum Protection {
     Renewal,
     /// The lease has expired by the holder's clock, but the service has not revoked it.
     NotRevoked {
-        /// Whether that is within the time that the service normally takes to do so.
-        is_routine: bool,
+        /// Why the service keeps the lock.
+        reason: Leeway,
         /// Whether its only write arrives in that time.
         covers_write: bool,
     },
@@ -203,6 +217,8 @@ pub enum Protection {
     Majority,
     /// The lock has no lease, and its connection stays open.
     Connection,
+    /// The lock has no lease, and TCP keepalive takes longer than the partition.
+    Keepalive,
     /// The release has failed, and the holder's library keeps the lock.
     Leaked,
     /// A pooled connection holds the lock.
@@ -211,6 +227,17 @@ pub enum Protection {
     NoExpiry,
     /// The holder is done, but has a minimum hold time.
     MinimumHold,
+}
+
+/// The reason why a service keeps a lock whose lease has expired by its holder's clock.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Leeway {
+    /// It always waits for a fixed time beyond the lease.
+    GracePeriod,
+    /// Nobody has checked the lease since it expired.
+    LateCheck,
+    /// The service began to time the lease later than the holder did.
+    LaterStart,
 }
 
 /// What a client that competes for the lock does.
@@ -231,8 +258,8 @@ pub enum Rival {
         /// The consequence.
         missed: Missed,
     },
-    /// It has no attempts or time left to acquire the lock, which this client holds.
-    StopsPolling(Option<ClientId>),
+    /// It has no attempts or time left to acquire the lock.
+    StopsPolling(Option<Blocker>),
     /// It stops waiting because its session has ended.
     LosesSession {
         /// Whether its library only assumes that, so its entry stays in the queue.
@@ -251,6 +278,10 @@ pub enum Blocker {
     Holder(ClientId),
     /// This client held it when the request arrived, and has lost it since.
     FormerHolder(ClientId),
+    /// The client is still retrying its release, which a fault keeps from the service.
+    OwnRelease,
+    /// The service is unavailable.
+    Outage,
     /// The service withholds it after its holder has failed.
     LockDelay,
 }
@@ -338,7 +369,7 @@ pub enum Ending {
         writer: WriterState,
         /// The sender of the replaced write, which may be the client itself.
         victim: ClientId,
-        /// The tokens of the two writes, if storage checks them.
+        /// The tokens of the two writes, if they have any.
         tokens: Option<TokenPair>,
     },
     /// Storage rejects its write, or the receiver drops its email.
@@ -347,6 +378,10 @@ pub enum Ending {
     Duplicate(WriterState),
     /// It writes without the lock, but that does no damage.
     HarmlessWrite(WriterState, NearMissReason),
+    /// It writes under a valid lock, even if a fault of this kind then keeps it from releasing.
+    Completes(Option<FaultKind>),
+    /// Its library acquires the lost lock again at this time, before any other client has.
+    Reacquires(Time),
     /// It keeps working beside the next holder.
     KeepsWorking {
         /// Whether it was paused when it lost the lock.
@@ -358,7 +393,7 @@ pub enum Ending {
     Abort {
         /// What stops it.
         reason: StopReason,
-        /// Whether it still holds the lock, according to the service.
+        /// Whether it still holds the lock, according to both the service and its own clock.
         has_lock: bool,
     },
 }
@@ -385,6 +420,10 @@ pub enum NearMissReason {
     LockDelay,
     /// It arrives while a server is down, and before anyone else has acquired the lock.
     ServerDown,
+    /// It arrives within its lease, which a server that has lost the lock waits out.
+    RestartDelay,
+    /// This client happens to have skipped the job already.
+    AlreadySkipped(ClientId),
     /// It happens to arrive before this next holder reads.
     BeforeRead(ClientId),
     /// No other client happens to write in between, or to send the same email.
@@ -400,6 +439,8 @@ pub enum StopReason {
     RenewalDeadline,
     /// Its library has not heard from the service, and assumes that the lock is lost.
     Timeout,
+    /// The service answers its renewals with errors.
+    Errors,
     /// The service tells it that the lock is lost.
     Notified,
     /// Its library reports that it is disconnected.
@@ -408,13 +449,60 @@ pub enum StopReason {
     NoReply,
 }
 
+impl NearMissReason {
+    /// Returns whether only timing, and no mechanism, makes the write harmless.
+    pub fn is_luck(self) -> bool {
+        match self {
+            NearMissReason::LockDelay | NearMissReason::RestartDelay => false,
+            NearMissReason::ServerDown
+            | NearMissReason::AlreadySkipped(_)
+            | NearMissReason::BeforeRead(_)
+            | NearMissReason::NoConflict => true,
+        }
+    }
+}
+
 impl StepKind {
+    /// Returns whether the step turns out well only because of its timing.
+    pub fn is_luck(&self) -> bool {
+        match *self {
+            StepKind::LockKept(_, Protection::NotRevoked { reason, .. }) => {
+                reason != Leeway::GracePeriod
+            }
+            StepKind::Ending(_, Ending::HarmlessWrite(_, reason)) => reason.is_luck(),
+            StepKind::Ending(_, Ending::Reacquires(_)) => true,
+            _ => false,
+        }
+    }
+
+    /// Returns whether the step already says what `assumption` does.
+    pub(super) fn states(&self, assumption: Assumption) -> bool {
+        assumption
+            == match self {
+                StepKind::Disruption(_, Disruption::BareMajority) => Assumption::BareMajority,
+                StepKind::Ending(
+                    _,
+                    Ending::Overwrite { writer: WriterState::IgnoresExpiry, .. }
+                    | Ending::Rejection(WriterState::IgnoresExpiry, _)
+                    | Ending::HarmlessWrite(WriterState::IgnoresExpiry, _),
+                ) => Assumption::IgnoresExpiry,
+                StepKind::LockEnd(_, LockEnd::Expired { cause: ExpiryCause::NotRenewed, .. }) => {
+                    Assumption::NoRenewal
+                }
+                StepKind::LockEnd(_, LockEnd::NotReplicated) => Assumption::LaggingReplica,
+                _ => return false,
+            }
+    }
+
     /// Returns whether the step says that a lease is counted from the end of an outage. That already
     /// accounts for the polling of a waiter that times the lease.
     pub(super) fn is_expiry_after_outage(&self) -> bool {
         matches!(
             self,
-            StepKind::LockEnd(_, LockEnd::Expired { cause: ExpiryCause::AfterOutage { .. }, .. })
+            StepKind::LockEnd(
+                _,
+                LockEnd::Expired { timer: ExpiryTimer { restarted_by: Some(_), .. }, .. }
+            )
         )
     }
 }
@@ -425,7 +513,7 @@ impl Step {
         match self.kind {
             StepKind::Fault(observed)
             | StepKind::Disruption(_, Disruption::Fault { fault: observed, .. })
-            | StepKind::LockEnd(_, LockEnd::KeyLost(observed) | LockEnd::Revoked(Some(observed))) => {
+            | StepKind::LockEnd(_, LockEnd::KeyLost(observed) | LockEnd::Revoked(observed)) => {
                 Some(observed.fault)
             }
             _ => None,

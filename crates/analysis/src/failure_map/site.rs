@@ -1,8 +1,10 @@
 //! The places in client A's code that the failure map has a strip for.
 
+use locksim_model::causes::LeasePeriod;
+use locksim_model::fact::{Lease, LeaseOrigin};
 use locksim_model::{
-    Anchor, ClientId, Duration, EventKind, Extent, Fault, FaultKind, Route, Setup, Start, Target,
-    Time, Trace,
+    Anchor, ClientId, Duration, EventKind, Extent, Fault, FaultKind, Route, ServerId, Setup, Start,
+    Target, Trace,
 };
 
 use super::statement::Statement;
@@ -102,15 +104,21 @@ fn starts_while_acquiring(base: &Trace) -> Vec<Start> {
 /// Returns the moments of A's work at which it is about to renew, when the least of its lease is
 /// left.
 fn starts_before_renewals(base: &Trace) -> Vec<Start> {
-    let events = || base.events.iter().filter(|event| event.client() == Some(A));
-    let Some(read) = events().find(|event| matches!(event.kind, EventKind::Read { .. })) else {
+    let mut events = base.events.iter().filter(|event| event.client() == Some(A));
+    let Some(read) = events.find(|event| matches!(event.kind, EventKind::Read { .. })) else {
         return Vec::new();
     };
-    // Only the reply to a renewal is an event. Its request was sent at most a round trip earlier.
-    let offset = |at: Time| at.since(read.at).saturating_sub(base.setup.max_latency() * 2);
-    let mut offsets: Vec<Duration> = events()
-        .filter(|event| matches!(event.kind, EventKind::Renewed { .. }))
-        .map(|event| Duration::from_millis(offset(event.at).as_millis()))
+    let offset = |period: &LeasePeriod| match period.lease {
+        Lease {
+            client: A, server: ServerId::FIRST, origin: LeaseOrigin::Renewal(sent_at), ..
+        } => Some(Duration::from_millis(sent_at.since(read.at).as_millis())),
+        _ => None,
+    };
+    let mut offsets: Vec<Duration> = base
+        .causes
+        .leases
+        .iter()
+        .filter_map(offset)
         .filter(|offset| !offset.is_zero() && *offset < base.setup.clients[A].work)
         .collect();
     if offsets.len() > MAX_RENEWALS {

@@ -1,6 +1,6 @@
 //! The statements of a client's critical section, and which of them it is executing.
 
-use locksim_model::{Anchor, ClientId, EventKind, FaultKind, Setup, Start, Time, Trace};
+use locksim_model::{Anchor, ClientId, EventKind, Start, Time, Trace};
 
 /// A statement of the single-update workload, in program order.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -24,10 +24,10 @@ impl Statement {
     /// has not requested the lock yet or has finished. A client that pauses between two statements
     /// stays at the first until it resumes.
     pub fn at(trace: &Trace, client: ClientId, at: Time) -> Option<Statement> {
-        let past = trace.events.iter().take_while(|event| event.at <= at);
+        let past = trace.events.iter().enumerate().take_while(|(_, event)| event.at <= at);
         let mut current: Option<Statement> = None;
-        let (mut resumes_with, mut since) = (None, Time::ZERO);
-        for event in past.filter(|event| event.client() == Some(client)) {
+        let mut resumes_with = None;
+        for (index, event) in past.filter(|(_, event)| event.client() == Some(client)) {
             let next = match event.kind {
                 EventKind::LockRequested => Some(Statement::Acquire),
                 EventKind::Acquired { .. } => Some(Statement::Read),
@@ -39,29 +39,28 @@ impl Statement {
                 }
                 EventKind::Finished | EventKind::Retrying => None,
                 EventKind::Aborted { reason } if reason.was_waiting() => None,
-                EventKind::Paused { .. } if event.at == since => {
-                    let previous = current.and_then(|it| it.paused_before(&trace.setup, client));
+                EventKind::Paused { .. } => {
+                    let pause = trace.causes.faults.iter().find(|pause| pause.event == index);
+                    let previous = current
+                        .and_then(|statement| statement.paused_before(pause?.fault.start, client));
                     resumes_with = previous.and(current);
                     previous.or(current)
                 }
                 EventKind::Resumed => resumes_with.take().or(current),
                 _ => continue,
             };
-            (current, since) = (next, event.at);
+            current = next;
         }
         current
     }
 
-    /// Returns the preceding statement if a pause that begins together with this statement keeps
+    /// Returns the preceding statement if a pause that begins at `start` keeps
     /// the client from starting it. No event marks the start of the read or of the work.
-    fn paused_before(self, setup: &Setup, client: ClientId) -> Option<Statement> {
-        let before_read = Start::at_anchor(client, Anchor::Read);
-        let mut pauses = setup.faults.iter().filter(|it| it.kind == FaultKind::Pause);
+    fn paused_before(self, start: Start, client: ClientId) -> Option<Statement> {
+        let is_at = |anchor| start == Start::at_anchor(client, anchor);
         match self {
-            Statement::Read => {
-                pauses.any(|it| it.start == before_read).then_some(Statement::Acquire)
-            }
-            Statement::Work => Some(Statement::Read),
+            Statement::Read => is_at(Anchor::Read).then_some(Statement::Acquire),
+            Statement::Work => is_at(Anchor::Work).then_some(Statement::Read),
             Statement::Acquire | Statement::Check | Statement::Write | Statement::Release => None,
         }
     }

@@ -1,6 +1,6 @@
 //! Extracts attempts, tenures, lock keys and service faults from a trace.
 
-use locksim_model::event::{LockEndReason, Node, SkipReason};
+use locksim_model::event::{Attempt, LockEndReason, Node, SkipReason};
 use locksim_model::trace::{Span, SpanKind};
 use locksim_model::{ClientId, Event, EventKind, Interval, RunEndReason, Time, Trace};
 use locksim_params::Scenario;
@@ -16,11 +16,12 @@ pub const MIN_DISPLAY_END: Time = Time::from_micros(200_000);
 
 /// Returns a client's first attempt and its later attempts, based only on the client's own events.
 pub fn client_attempts(id: ClientId, trace: &Trace) -> (ClientAttempt, Vec<ClientAttempt>) {
-    let mut client = new_attempt(id, Time::ZERO);
+    let mut client = new_attempt(id, Attempt::FIRST, Time::ZERO);
     let mut attempts = Vec::new();
     // An etcd client renews right after it acquires the lock. That renewal is not worth reporting.
     let min_renewal_gap = trace.setup.renewal_interval() * 3 / 4;
-    for Event { at, kind, .. } in trace.events.iter().filter(|event| event.client() == Some(id)) {
+    let own = trace.events.iter().enumerate().filter(|(_, event)| event.client() == Some(id));
+    for (event, Event { at, kind, .. }) in own {
         let at = *at;
         match *kind {
             EventKind::LockRequested => {
@@ -57,7 +58,7 @@ pub fn client_attempts(id: ClientId, trace: &Trace) -> (ClientAttempt, Vec<Clien
             }
             EventKind::JobDue { period } => {
                 if client.period.is_some() {
-                    attempts.push(std::mem::replace(&mut client, new_attempt(id, at)));
+                    attempts.push(begin_next_attempt(&mut client, at));
                 }
                 client.period = Some(period);
             }
@@ -79,11 +80,9 @@ pub fn client_attempts(id: ClientId, trace: &Trace) -> (ClientAttempt, Vec<Clien
             }
             EventKind::ReleaseFailed { keeps_lock: true } => client.leaked_at = Some(at),
             EventKind::Finished => client.finished_at = at,
-            EventKind::Retrying => {
-                attempts.push(std::mem::replace(&mut client, new_attempt(id, at)))
-            }
+            EventKind::Retrying => attempts.push(begin_next_attempt(&mut client, at)),
             EventKind::MessageDelayed { route, topic, by: delay } => {
-                client.delayed_messages.push(DelayedMessage { at, route, topic, delay });
+                client.delayed_messages.push(DelayedMessage { event, at, route, topic, delay });
             }
             EventKind::Partitioned { server, duration } => {
                 let to = duration.map_or(NEVER, |duration| at + duration);
@@ -100,9 +99,16 @@ pub fn client_attempts(id: ClientId, trace: &Trace) -> (ClientAttempt, Vec<Clien
     (ClientAttempt { finished_at, ..attempts.remove(0) }, attempts)
 }
 
-fn new_attempt(id: ClientId, started_at: Time) -> ClientAttempt {
+/// Replaces `current` by the client's next attempt, and returns the finished one.
+fn begin_next_attempt(current: &mut ClientAttempt, at: Time) -> ClientAttempt {
+    let next = new_attempt(current.id, current.number.next(), at);
+    std::mem::replace(current, next)
+}
+
+fn new_attempt(id: ClientId, number: Attempt, started_at: Time) -> ClientAttempt {
     ClientAttempt {
         id,
+        number,
         started_at,
         requested_at: None,
         acquired_at: None,
@@ -135,16 +141,19 @@ fn new_attempt(id: ClientId, started_at: Time) -> ClientAttempt {
 /// Returns all tenures in the order of their grants.
 pub fn tenures(trace: &Trace) -> Vec<Tenure> {
     let mut tenures: Vec<Tenure> = Vec::new();
+    let mut ends = trace.causes.lock_ends.iter().copied();
     for (event, Event { at, kind, .. }) in trace.events.iter().enumerate() {
         let (client, token) = match *kind {
             EventKind::Granted { client, token } => (client, token),
             EventKind::StaleLockRestored { client } => (client, None),
             EventKind::LockEnded { client, reason } => {
+                let end = ends.next();
                 let is_open =
                     |tenure: &&mut Tenure| tenure.client == client && tenure.span.to == NEVER;
                 if let Some(tenure) = tenures.iter_mut().rev().find(is_open) {
                     (tenure.span.to, tenure.lease_expired_at, tenure.end_reason) =
                         (*at, *at, Some(reason));
+                    tenure.end = end;
                 }
                 continue;
             }
@@ -158,6 +167,7 @@ pub fn tenures(trace: &Trace) -> Vec<Tenure> {
             span,
             lease_expired_at: NEVER,
             end_reason: None,
+            end: None,
             server_count: 0,
         });
     }
@@ -182,7 +192,7 @@ pub fn service_faults(trace: &Trace) -> Vec<ServiceFault> {
     let mut service_faults: Vec<ServiceFault> = Vec::new();
     let is_open_outage =
         |it: &ServiceFault| it.kind == ServiceFaultKind::Outage && it.span.to == NEVER;
-    for Event { at, actor, kind, .. } in &trace.events {
+    for (event, Event { at, actor, kind, .. }) in trace.events.iter().enumerate() {
         let Node::Server(server) = *actor else {
             continue;
         };
@@ -215,7 +225,15 @@ pub fn service_faults(trace: &Trace) -> Vec<ServiceFault> {
             }
             _ => continue,
         };
-        service_faults.push(ServiceFault { kind, server, span: Interval { from: *at, to } });
+        let stranded_client =
+            trace.effects_of(event).iter().find_map(|effect| effect.kind.client_on_old_primary());
+        service_faults.push(ServiceFault {
+            stranded_client,
+            event,
+            kind,
+            server,
+            span: Interval { from: *at, to },
+        });
     }
     service_faults
 }

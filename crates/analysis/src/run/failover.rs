@@ -1,8 +1,8 @@
 //! Describes a failover from one lock server to another, and what the second server knows.
 
-use locksim_model::event::LockEndReason;
+use locksim_model::causes::EndingFault;
 use locksim_model::protocol::Protocol;
-use locksim_model::{ClientId, Duration, Time};
+use locksim_model::{ClientId, Duration};
 
 use super::types::ServiceFaultKind;
 use super::{Interval, NEVER, Run};
@@ -18,6 +18,8 @@ pub struct Failover {
     pub replication_lag: Option<Duration>,
     /// The client that holds the lock when the old server fails, and what happens to its lock.
     pub holder: Option<(ClientId, FailoverEffect)>,
+    /// The client that stays connected to the old primary.
+    pub stranded_client: Option<ClientId>,
 }
 
 /// The effect of a failover on the current lock.
@@ -48,7 +50,8 @@ impl Run {
             span: fault.span,
             is_election: fault.kind == ServiceFaultKind::Leaderless,
             replication_lag,
-            holder: self.holder_at_failover(fault.span.from, replication_lag),
+            holder: self.holder_at_failover(fault.event),
+            stranded_client: fault.stranded_client,
         })
     }
 
@@ -62,24 +65,14 @@ impl Run {
         Some(Interval { from: held.span.from, to: span.from })
     }
 
-    fn holder_at_failover(
-        &self,
-        at: Time,
-        lag: Option<Duration>,
-    ) -> Option<(ClientId, FailoverEffect)> {
-        let lost = self
-            .tenures
-            .iter()
-            .find(|it| it.span.to == at && it.end_reason == Some(LockEndReason::StateLost));
-        match lost {
-            Some(tenure) if lag.is_some_and(|lag| tenure.span.from + lag <= at) => {
-                Some((tenure.client, FailoverEffect::CopyExpired))
-            }
-            Some(tenure) => Some((tenure.client, FailoverEffect::NotReplicated)),
-            None => {
-                let tenure = self.tenure_at(at).filter(|it| it.span.from < at)?;
-                Some((tenure.client, FailoverEffect::Preserved))
-            }
-        }
+    fn holder_at_failover(&self, event: usize) -> Option<(ClientId, FailoverEffect)> {
+        let tenure = self.tenures.iter().rfind(|tenure| tenure.event < event)?;
+        let effect = match tenure.ending_fault().filter(|_| self.is_displaced(tenure)) {
+            Some(EndingFault::OutdatedReplica(_)) => FailoverEffect::CopyExpired,
+            Some(_) => FailoverEffect::NotReplicated,
+            None => FailoverEffect::Preserved,
+        };
+        let is_held = tenure.end.map_or(tenure.end_reason.is_none(), |end| event < end.event);
+        is_held.then_some((tenure.client, effect))
     }
 }

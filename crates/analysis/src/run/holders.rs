@@ -1,7 +1,8 @@
 //! Classifies what a lock holder is doing, and why it continues after losing the lock.
 
-use locksim_model::event::{LockEndReason, Period};
-use locksim_model::{ClientId, Duration};
+use locksim_model::causes::SentWrite;
+use locksim_model::event::{LockEndReason, MessageTopic, Period};
+use locksim_model::{ClientId, Duration, FaultKind};
 
 use super::Run;
 use super::types::ClientAttempt;
@@ -60,11 +61,11 @@ impl Run {
 
     /// Returns a client's main activity while it holds the lock.
     pub fn holder_activity(&self, client: &ClientAttempt) -> HolderActivity {
-        let threshold = (self.setup().latency * 5).max(Duration::from_millis(300));
-        let is_slow = client
-            .write_sent_at
-            .zip(client.write_reply_at)
-            .is_some_and(|(sent, at)| at.since(sent) > threshold);
+        let is_slow = client.write_reply_at.is_some()
+            && self.failed_messages(client, MessageTopic::Write).any(|streak| {
+                let fault = self.trace.causes[streak.fault].fault;
+                fault.kind == FaultKind::Delay && fault.duration() >= SentWrite::NOTICEABLE_DELAY
+            });
         let is_long = |work: &Duration| *work > Duration::from_secs(1) && client.pauses.is_empty();
         match client.period {
             Some(period) => HolderActivity::Job(period),

@@ -1,30 +1,31 @@
 //! Groups the events of a run by client, tenure and write, as input for diagrams and text.
 
+mod causes;
 mod client_view;
 mod events;
 mod failover;
 mod holders;
 mod progress;
 mod reads;
-mod renewals;
+
 mod state;
 mod types;
 
 use crate::sort::CompactSort as _;
+pub use causes::RenewalFailure;
 pub use failover::{Failover, FailoverEffect};
 pub use holders::{HolderActivity, StaleHolderReason};
 pub use locksim_model::Interval;
-use locksim_model::event::{LockEndReason, MessageTopic, Token, Write};
+use locksim_model::causes::SentWrite;
+use locksim_model::event::{LockEndReason, Token, Write};
 use locksim_model::property::Proof;
 use locksim_model::{
-    ClientId, Duration, Event, EventKind, FaultKind, Property, Route, Setup, StorageCheckKind,
-    Time, Trace, WorkloadKind,
+    ClientId, Event, EventKind, Property, Setup, StorageCheckKind, Time, Trace, WorkloadKind,
 };
 use locksim_params::{Params, Resolved};
 pub use progress::ScheduledJob;
 pub(super) use progress::work_overlaps;
 pub use reads::StorageRead;
-pub use renewals::RenewalFailure;
 pub use state::{DecidingState, StateSpan};
 pub use types::{
     AcceptedWrite, ClientAttempt, ClockChange, DelayedMessage, DisplacedHolder, Overlap, Partition,
@@ -204,21 +205,6 @@ impl Run {
             && tenure.span.from < client.hold_ended_at
     }
 
-    /// Returns whether a lock ended because TCP keepalive timed out on the holder's connection.
-    pub fn has_keepalive_timeout(&self) -> bool {
-        let keepalive = self.setup().profile().keepalive();
-        self.tenures
-            .iter()
-            .filter(|tenure| tenure.end_reason == Some(LockEndReason::Disconnected))
-            .any(|tenure| {
-                let mut partitions = self
-                    .attempts()
-                    .filter(|it| it.id == tenure.client)
-                    .flat_map(|it| &it.partitions);
-                partitions.any(|partition| partition.span.from + keepalive == tenure.span.to)
-            })
-    }
-
     /// Returns the index of the first event from `from` on that satisfies `matches`.
     pub(crate) fn next_event(
         &self,
@@ -249,21 +235,25 @@ impl Run {
 
     /// Returns all writes that reached storage, in order of arrival.
     pub fn arrivals(&self) -> Vec<WriteArrival> {
-        let arrival = |at: Time, write: Write, is_decisive: bool| WriteArrival {
+        let arrival = |at: Time, write: Write, sent: SentWrite, is_decisive: bool| WriteArrival {
             at,
             write,
+            sent,
             is_decisive,
-            is_slow: self.is_slow_write(&write, at),
+            is_slow: sent.is_slow(),
         };
         let accepted = self.accepted_writes.iter().map(|accepted| {
             arrival(
                 accepted.at,
                 accepted.write,
+                accepted.sent,
                 !accepted.overwritten.is_empty() || accepted.is_duplicate,
             )
         });
-        let rejected =
-            self.rejected_writes.iter().map(|rejected| arrival(rejected.at, rejected.write, true));
+        let rejected = self
+            .rejected_writes
+            .iter()
+            .map(|rejected| arrival(rejected.at, rejected.write, rejected.sent, true));
         let mut all: Vec<WriteArrival> = accepted.chain(rejected).collect();
         all.compact_sort_by_key(|arrival| arrival.at);
         all
@@ -281,12 +271,6 @@ impl Run {
             !self.workload().is_leader() || it.is_slow || decisive.contains(&Some(it.write))
         });
         all
-    }
-
-    /// Returns whether a write took much longer than the normal message latency.
-    pub fn is_slow_write(&self, write: &Write, arrived: Time) -> bool {
-        let threshold = self.setup().max_latency() * 3;
-        arrived.since(write.sent_at) > threshold.max(Duration::from_millis(300))
     }
 
     /// Returns the last write that caused a lost update.
@@ -366,83 +350,27 @@ impl Run {
             .find(|accepted| accepted.is_duplicate || !accepted.overwritten.is_empty())
     }
 
-    /// Returns the client that loses the lock at `at` without releasing it.
-    pub fn displaced_holder(&self, at: Time) -> Option<DisplacedHolder> {
-        let is_lost = |tenure: &&Tenure| {
-            tenure.span.to == at && tenure.end_reason != Some(LockEndReason::Released)
-        };
-        let client = self.tenures.iter().find(is_lost)?.client;
-        let is_left = |key: &&ServerKey| key.client == client && key.span.contains(at);
-        Some(DisplacedHolder { client, servers_left: self.keys.iter().filter(is_left).count() })
-    }
-
-    /// Returns the client that stays connected to the old primary in a failover at `at`.
-    pub fn client_on_old_primary(&self, at: Time) -> Option<ClientId> {
-        self.trace
-            .events
-            .iter()
-            .filter(|event| event.at == at)
-            .find_map(|event| event.kind.client_on_old_primary())
-    }
-
-    /// Returns the message that notifies a client of the grant for the tenure at `index`, if that
-    /// message is delayed or lost. Returns `None` for a multi-server lock, because each server
-    /// sends its own reply.
-    pub(crate) fn delayed_grant<'a>(
-        &self,
-        client: &'a ClientAttempt,
-        index: usize,
-    ) -> Option<&'a DelayedMessage> {
-        let tenure = self.tenures.get(index).filter(|tenure| tenure.client == client.id)?;
-        let is_grant = |delayed: &&DelayedMessage| {
-            delayed.at == tenure.span.from
-                && matches!(delayed.route, Route::FromService(_))
-                && matches!(delayed.topic, MessageTopic::Grant | MessageTopic::Notification)
-        };
-        client
-            .delayed_messages
-            .iter()
-            .find(is_grant)
-            .filter(|_| self.multi_server_count().is_none())
-    }
-
-    /// Returns whether a tenure ended because another client's clock said that the lease had
-    /// expired, although it was still valid.
-    pub(crate) fn expired_by_clock_skew(&self, tenure: &Tenure) -> bool {
-        let has_skew = self
-            .setup()
-            .faults
-            .iter()
-            .any(|fault| matches!(fault.kind, FaultKind::ClockJump | FaultKind::ClockRollback));
-        tenure.end_reason == Some(LockEndReason::Expired)
-            && self.setup().profile().uses_client_clocks()
-            && has_skew
-            && self.lease_end(tenure) > Some(tenure.span.to)
-    }
-
-    /// Returns when the last lease of a tenure ends, even if its client never saw the grant.
-    fn lease_end(&self, tenure: &Tenure) -> Option<Time> {
-        let request = self.trace.events[..tenure.event].iter().rfind(|event| {
-            event.client() == Some(tenure.client) && event.kind == EventKind::LockRequested
-        });
-        let first = request.map(|event| event.at + self.setup().granted_lease());
-        first.max(self.local_deadline(tenure.client, tenure.span.to))
-    }
-
-    /// Returns the service fault that starts exactly at `at`.
-    pub(crate) fn service_fault_at(&self, at: Time) -> Option<&ServiceFault> {
-        self.service_faults.iter().find(|fault| fault.span.from == at)
-    }
-
     fn collect_writes(&mut self, proofs: &[Proof]) {
         let proves = |property: Property, event: usize| {
             proofs.iter().any(|proof| {
                 proof.property == property && proof.events.binary_search(&event).is_ok()
             })
         };
+        let (mut holder, mut deadlines) = (None, [Time::ZERO; ClientId::MAX]);
         for (index, event) in self.trace.events.iter().enumerate() {
             match event.kind {
-                EventKind::WriteAccepted { write, version } => {
+                EventKind::Granted { client, .. } | EventKind::StaleLockRestored { client } => {
+                    holder = Some(client)
+                }
+                EventKind::LockEnded { .. } => holder = None,
+                EventKind::Acquired { until, .. } | EventKind::Renewed { until }
+                    if let Some(client) = event.client() =>
+                {
+                    deadlines[client.index()] = until
+                }
+                EventKind::WriteAccepted { write, version }
+                    if let Some(&sent) = self.trace.causes.write_at(index) =>
+                {
                     let (read, unread) = self.accepted_writes.split_at(
                         self.accepted_writes.partition_point(|it| it.version <= write.base_version),
                     );
@@ -469,19 +397,25 @@ impl Run {
                         event: index,
                         at: event.at,
                         write,
+                        sent,
                         version,
                         is_late,
+                        has_lock: holder == Some(write.client),
+                        has_lease: event.at < deadlines[write.client.index()],
                         authors,
                         overwritten,
                         is_duplicate: proves(Property::Duplicate, index),
                     });
                 }
-                EventKind::WriteRejected { write, reason } => {
+                EventKind::WriteRejected { write, reason }
+                    if let Some(&sent) = self.trace.causes.write_at(index) =>
+                {
                     let is_late = proves(Property::LateRejection, index);
                     self.rejected_writes.push(RejectedWrite {
                         event: index,
                         at: event.at,
                         write,
+                        sent,
                         is_late,
                         reason,
                     });

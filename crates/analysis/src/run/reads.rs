@@ -1,17 +1,17 @@
 //! Reconstructs what each client read from storage.
 
+use locksim_model::causes::ServedRead;
 use locksim_model::event::{Token, Version};
-use locksim_model::{ClientId, Duration, Event, EventKind, StorageCheck, Time};
+use locksim_model::{ClientId, Duration, EventKind, StorageCheck, Time};
 
-use super::{NEVER, Run};
+use super::Run;
 
 /// A storage read whose reply reached the client.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct StorageRead {
     /// The reader.
     pub client: ClientId,
-    /// The estimated time at which storage served the read. The estimate always falls on the
-    /// correct side of every accepted write.
+    /// When storage served the read.
     pub served_at: Time,
     /// When the client received the reply.
     pub received_at: Time,
@@ -28,26 +28,15 @@ impl Run {
     pub(super) fn find_reads(&self) -> Vec<StorageRead> {
         let setup = self.setup();
         let fences_reads = matches!(setup.check, StorageCheck::Fencing { on_reads: true, .. });
-        let read = |event: &Event| {
+        let read = |&ServedRead { event, served_at }: &ServedRead| {
+            let (client, event) = (self.attempt_of(event), &self.trace.events[event]);
             let EventKind::Read { version, .. } = event.kind else { return None };
-            let client = self.attempt_at(event.client()?, event.at);
             let seen_writes =
                 self.accepted_writes.partition_point(|accepted| accepted.version <= version);
-            let (last, next) =
-                (self.accepted_writes[..seen_writes].last(), self.accepted_writes.get(seen_writes));
-            // Storage emits no read events, so use the version to place the read between two
-            // writes.
-            let served = (event.at - setup.latency)
-                .min(next.map_or(NEVER, |next| next.at - Duration::from_micros(1)))
-                .max(last.map_or(Time::ZERO, |last| last.at));
-            // If the client was paused when the reply arrived, storage actually served the read
-            // right after the client acquired the lock.
-            let has_waited = next.is_some_and(|next| next.at + setup.latency < event.at);
-            let earliest =
-                (client.acquired_at? + setup.latency).max(last.map_or(Time::ZERO, |it| it.at));
+            let last = self.accepted_writes[..seen_writes].last();
             Some(StorageRead {
                 client: client.id,
-                served_at: if has_waited { served.min(earliest) } else { served },
+                served_at,
                 received_at: event.at,
                 version: (setup.check == StorageCheck::Conditional).then_some(version),
                 authors: last.map(|last| last.authors.clone()).unwrap_or_default(),
@@ -57,7 +46,7 @@ impl Run {
                     .filter(|_| fences_reads),
             })
         };
-        self.trace.events.iter().filter_map(read).collect()
+        self.trace.causes.reads.iter().filter_map(read).collect()
     }
 
     /// Returns whether the write based on `read` causes a lost update.

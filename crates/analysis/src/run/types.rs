@@ -1,7 +1,8 @@
 //! The types that make up a [`Run`](super::Run).
 
+use locksim_model::causes::{EndingFault, LockEndCause, SentWrite};
 use locksim_model::event::{
-    AbortReason, LockEndReason, MessageTopic, Period, RejectReason, Token, Version, Write,
+    AbortReason, Attempt, LockEndReason, MessageTopic, Period, RejectReason, Token, Version, Write,
 };
 use locksim_model::fault::{ClockDirection, Ppm};
 use locksim_model::{ClientId, Duration, Interval, Route, ServerId, Time};
@@ -14,6 +15,8 @@ use super::NEVER;
 pub struct ClientAttempt {
     /// The client that makes the attempt.
     pub id: ClientId,
+    /// The number of the attempt.
+    pub number: Attempt,
     /// When the attempt started. Zero for a client's first attempt.
     pub started_at: Time,
     /// When the client first requested the lock.
@@ -92,6 +95,8 @@ pub struct ClockChange {
 /// A message to or from a client that was delayed or lost.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct DelayedMessage {
+    /// The index of the trace event.
+    pub event: usize,
     /// When the message was sent.
     pub at: Time,
     /// The route that the message takes.
@@ -118,9 +123,18 @@ pub struct Tenure {
     pub lease_expired_at: Time,
     /// Why the tenure ended, or `None` if it never did.
     pub end_reason: Option<LockEndReason>,
+    /// The event that ended the tenure and what led to it, or `None` if it never ended.
+    pub end: Option<LockEndCause>,
     /// The number of servers that stored the client's lock key when the lock was granted, for a
     /// multi-server lock.
     pub server_count: usize,
+}
+
+impl Tenure {
+    /// Returns how a fault ended the tenure, unless it was released or its whole lease passed.
+    pub fn ending_fault(&self) -> Option<EndingFault> {
+        self.end?.fault
+    }
 }
 
 /// A lock key on one server of a multi-server lock.
@@ -137,6 +151,10 @@ pub struct ServerKey {
 /// A fault of the lock service.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct ServiceFault {
+    /// The client that stays connected to the old primary, if the fault is a split brain.
+    pub stranded_client: Option<ClientId>,
+    /// The index of the trace event with which the fault begins.
+    pub event: usize,
     /// The kind of fault.
     pub kind: ServiceFaultKind,
     /// The affected server.
@@ -173,10 +191,16 @@ pub struct AcceptedWrite {
     pub at: Time,
     /// The write as it arrived.
     pub write: Write,
+    /// Its way to storage.
+    pub sent: SentWrite,
     /// The version that the write created.
     pub version: Version,
     /// Whether the sender had lost the lock when the write arrived.
     pub is_late: bool,
+    /// Whether the sender held the lock then, according to the service.
+    pub has_lock: bool,
+    /// Whether the sender's local lease deadline was still ahead then.
+    pub has_lease: bool,
     /// The clients whose data is in the file after this write: the sender, and every client whose
     /// data the sender had read.
     pub authors: Vec<ClientId>,
@@ -195,6 +219,8 @@ pub struct RejectedWrite {
     pub at: Time,
     /// The write as it arrived.
     pub write: Write,
+    /// Its way to storage.
+    pub sent: SentWrite,
     /// Whether the sender had lost the lock when the write arrived. If not, storage rejected a
     /// legitimate holder.
     pub is_late: bool,
@@ -209,9 +235,11 @@ pub struct WriteArrival {
     pub at: Time,
     /// The write as it arrived.
     pub write: Write,
+    /// Its way to storage.
+    pub sent: SentWrite,
     /// Whether the write was rejected, caused a lost update, or was a duplicate.
     pub is_decisive: bool,
-    /// Whether the write took much longer than the normal message latency.
+    /// Whether a fault has delayed the write noticeably.
     pub is_slow: bool,
 }
 

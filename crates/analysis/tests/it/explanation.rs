@@ -39,7 +39,7 @@ fn describes(step: &StepKind, event: &Event) -> bool {
         | StepKind::Disruption(_, Disruption::Fault { fault: observed, .. }) => {
             is_start_of(observed.fault.kind, kind)
         }
-        StepKind::Disruption(holder, Disruption::LongWork(_)) => {
+        StepKind::Disruption(holder, Disruption::LongWork(_) | Disruption::None(_)) => {
             is_by(holder) && matches!(kind, E::Acquired { .. })
         }
         StepKind::Disruption(holder, Disruption::BareMajority) => {
@@ -71,8 +71,12 @@ fn describes(step: &StepKind, event: &Event) -> bool {
             (Ending::Overwrite { .. }, E::WriteAccepted { write, version }) => {
                 write.client == client && write.base_version.next() < version
             }
-            (Ending::Duplicate(_) | Ending::HarmlessWrite(..), E::WriteAccepted { write, .. })
+            (
+                Ending::Duplicate(_) | Ending::Completes(_) | Ending::HarmlessWrite(..),
+                E::WriteAccepted { write, .. },
+            )
             | (Ending::Rejection(..), E::WriteRejected { write, .. }) => write.client == client,
+            (Ending::Reacquires(_), E::Granted { client: granted, .. }) => granted == client,
             (Ending::KeepsWorking { .. }, E::Resumed | E::WriteSent { .. } | E::Aborted { .. })
             | (Ending::Abort { .. }, E::Aborted { .. }) => is_by(client),
             _ => false,
@@ -115,7 +119,8 @@ fn ends_by(end: LockEnd, reason: LockEndReason) -> bool {
     match end {
         Expired { .. } | ServerClock | RivalClock(_) => reason == R::Expired,
         KeyLost(observed) if observed.fault.kind == FaultKind::ClockJump => reason == R::Expired,
-        KeyLost(_) | NotReplicated | CopyExpired | NotPersisted => reason == R::StateLost,
+        CopyExpired => [R::StateLost, R::Expired].contains(&reason),
+        KeyLost(_) | NotReplicated | NotPersisted => reason == R::StateLost,
         Revoked(_) => reason == R::Revoked,
         ConnectionClosed | KeepaliveTimeout => reason == R::Disconnected,
         ConnectionReused => reason == R::ConnectionReused,
@@ -137,6 +142,7 @@ fn shows(protection: Protection, kind: EventKind) -> bool {
             | E::PartitionHealed { .. }
             | E::OutageEnded
             | E::ServerUp
+            | E::SplitBrainEnded { .. }
             | E::LeaderElected
             | E::WriteAccepted { .. }
             | E::WriteRejected { .. }
@@ -148,6 +154,7 @@ fn shows(protection: Protection, kind: EventKind) -> bool {
             is_start_of(FaultKind::ReleaseFailure, kind) || shows(Protection::Pool, kind)
         }
         Protection::Renewal => matches!(kind, E::Renewed { .. }),
+        Protection::RenewalDuring(_) => matches!(kind, E::Renewed { .. }) || ends_fault,
         Protection::NotRevoked { .. } => kind == E::LocalLeaseExpired,
         Protection::DoneInTime { .. } => matches!(kind, E::Releasing | E::ReleaseDeferred { .. }),
         Protection::MinimumHold => matches!(kind, E::ReleaseDeferred { .. }),
@@ -160,7 +167,11 @@ fn shows(protection: Protection, kind: EventKind) -> bool {
         Protection::Replicated => {
             matches!(kind, E::ReplicaPromoted { .. })
         }
-        Protection::Majority | Protection::Connection | Protection::Pool | Protection::NoExpiry => {
+        Protection::Majority
+        | Protection::Connection
+        | Protection::Keepalive
+        | Protection::Pool
+        | Protection::NoExpiry => {
             ends_fault
                 || FaultKind::ALL.iter().copied().any(starts)
                 || matches!(

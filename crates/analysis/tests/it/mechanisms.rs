@@ -1,20 +1,21 @@
 //! Tests each mechanism that an explanation can claim, by running again without it.
 
 use locksim_analysis::explanation::{
-    Disruption, Ending, ExpiryCause, LockEnd, NearMissReason, Protection, Rival, RivalAction,
-    StepKind, StopReason, Takeover, TakeoverDelay,
+    Disruption, Ending, ExpiryCause, Leeway, LockEnd, NearMissReason, Protection, Rival,
+    RivalAction, StepKind, StopReason, Takeover, TakeoverDelay,
 };
 use locksim_analysis::{Run, explain};
 use locksim_model::event::{LockEndReason, RejectReason};
 use locksim_model::protocol::ReleaseMode;
 use locksim_model::{
-    ClientId, Duration, FaultKind, ReleaseTiming, ServiceKind, StorageCheckKind, Time, WorkloadKind,
+    ClientId, Duration, FaultKind, FaultList, OutageMode, ReleaseTiming, ServiceKind,
+    StorageCheckKind, Time, WorkloadKind,
 };
 use locksim_params::{
-    ClockAdjustment, Keyword, Params, PoolMode, Query, RenewalChoice, Scenario, ServiceOption,
-    ShutdownMode,
+    ClockAdjustment, Keyword, Params, PoolMode, Query, RenewalChoice, RestartMode, Scenario,
+    ServiceOption, ShutdownMode,
 };
-use locksim_test_support::{A, B, query_string, seconds};
+use locksim_test_support::{A, B, millis, query_string, resolve_query, seconds};
 
 /// Faults that are much shorter than the lease, nearly as long, or longer, and each option that has
 /// a mechanism of its own.
@@ -34,7 +35,33 @@ const SETTINGS: [&str; 13] = [
     "lease=10&pause=4&tries=3",
 ];
 
-/// Returns a run for each service, workload, scenario and entry of [`SETTINGS`].
+/// Runs for the mechanisms that no scenario reaches.
+const WRITTEN: &[&str] = &[
+    "library=redisson&lease=1&work=10&scenario=custom&faults=pause:A:0.533:0.001",
+    "service=redis&scenario=normal&renew=on&work=20&interval=6",
+    "service=redis&scenario=normal&work=4.89",
+    "service=redis&scenario=normal&hold=10",
+    "service=zookeeper&pause=4.4",
+    "scenario=custom&faults=pause:A:0.03:8",
+    "library=shedlock&hold=2m&starts=0,5&scenario=custom&faults=jump:B:0:3m",
+    "service=redis&scenario=custom&renew=on&work=20&lag=4500&faults=failover:service:6",
+    "service=redis&scenario=custom&work=3&faults=failover:service:1",
+    "service=redis&scenario=custom&work=3&faults=failover:service:3.15",
+    "service=redis&scenario=outage&outage-mode=forget&work=3&pause=1",
+    "service=redis&scenario=custom&work=3&faults=jump:redis1:1:1",
+    "service=shedlock&db-time=on&scenario=custom&work=3&faults=jump:A:1:20",
+    "service=redlock&scenario=custom&work=3&faults=crash:redis1:1:0.1",
+    "service=redlock&scenario=failover&restart=delayed",
+    "service=kubernetes&scenario=revoke&lease=15&work=5",
+    "scenario=custom&faults=leak:A:0",
+    "library=redis-py&lease=10&retry=8000&scenario=crash",
+    "service=postgres&scenario=crash&pool=transaction&starts=0,2&seed=2",
+    "service=postgres&scenario=crash&pool=transaction&starts=0,2&seed=3",
+    "scenario=custom&faults=partition:B-service:0",
+    "workload=leader&scenario=normal&lease=100",
+];
+
+/// Returns the [`WRITTEN`] runs, and one for each service, workload, scenario and entry of [`SETTINGS`].
 fn runs() -> Vec<Run> {
     let mut queries = Vec::new();
     for (service, workload) in ServiceKind::KEYWORDS
@@ -49,7 +76,8 @@ fn runs() -> Vec<Run> {
             }
         }
     }
-    queries.iter().map(|query| Run::of(Query::parse(query).0.run())).collect()
+    let written = WRITTEN.iter().map(|query| Run::of(&resolve_query(query)));
+    queries.iter().map(|query| Run::of(Query::parse(query).0.run())).chain(written).collect()
 }
 
 /// A step of a run, and the run without the mechanism that the step names.
@@ -57,29 +85,46 @@ struct Trial<'a> {
     run: &'a Run,
     /// The time of the step.
     at: Time,
+    /// The index of the tenure that the chain follows.
+    tenure: usize,
     changed: Run,
 }
 
-/// A mechanism, a change that removes it, and what the change must achieve if the claim is true.
-struct Claim {
-    name: &'static str,
-    is_made_by: fn(&Run, &StepKind) -> bool,
+/// A change that removes a mechanism, and what it must achieve if a step is right to name that.
+struct Counterfactual {
+    /// Whether the change is possible in a run, and isolates the mechanism.
+    applies: fn(&Run) -> bool,
     change: fn(&mut Params),
     holds: fn(&Trial) -> bool,
     min_hits: usize,
 }
 
-fn loses_lock(run: &Run) -> bool {
-    run.tenures[0].end_reason.is_some_and(|reason| reason != LockEndReason::Released)
+fn with(change: fn(&mut Params), holds: fn(&Trial) -> bool) -> Counterfactual {
+    Counterfactual { applies: |_| true, change, holds, min_hits: 1 }
+}
+
+/// Stands for a mechanism that no setting removes. Its step must still occur.
+fn inherent(_reason: &str) -> Counterfactual {
+    with(|_| (), |_| true)
+}
+
+impl Counterfactual {
+    fn only(self, applies: fn(&Run) -> bool) -> Counterfactual {
+        Counterfactual { applies, ..self }
+    }
+
+    fn hits(self, min_hits: usize) -> Counterfactual {
+        Counterfactual { min_hits, ..self }
+    }
 }
 
 fn keeps_lock_longer(trial: &Trial) -> bool {
-    !loses_lock(&trial.changed) || trial.changed.tenures[0].span.to > trial.at
+    !is_lost(trial) || trial.changed.tenures[trial.tenure].span.to > trial.at
 }
 
 fn lease_expires(trial: &Trial) -> bool {
     let holder = trial.changed.first_attempt(A);
-    loses_lock(&trial.changed) || holder.lease_expired_at.is_some() || holder.aborted.is_some()
+    is_lost(trial) || holder.lease_expired_at.is_some() || holder.aborted.is_some()
 }
 
 fn loses_update(trial: &Trial) -> bool {
@@ -95,362 +140,421 @@ fn shortens_wait(trial: &Trial) -> bool {
     first_acquisition(&trial.changed, B) < first_acquisition(trial.run, B)
 }
 
-fn expiry_cause(step: &StepKind) -> Option<ExpiryCause> {
-    if let StepKind::LockEnd(A, LockEnd::Expired { cause, .. }) = step {
-        Some(*cause)
-    } else {
-        None
-    }
+fn ends_sooner(trial: &Trial) -> bool {
+    trial.changed.tenures[trial.tenure].span.to < trial.run.tenures[trial.tenure].span.to
 }
 
-fn takeover(step: &StepKind) -> Option<&Takeover> {
-    if let StepKind::Rival(B, Rival::Takeover(takeover)) = step { Some(takeover) } else { None }
+fn ends_later(trial: &Trial) -> bool {
+    trial.changed.tenures[trial.tenure].span.to > trial.at
 }
 
-const LOCK_ENDS: &[Claim] = &[
-    Claim {
-        name: "the lease expired, so a longer one lasts longer",
-        is_made_by: |_, step| expiry_cause(step).is_some(),
-        change: |params| params.lease = seconds(200),
-        holds: keeps_lock_longer,
-        min_hits: 500,
-    },
-    Claim {
-        name: "nothing renewed the lock, so renewals keep it",
-        is_made_by: |_, step| {
-            use ExpiryCause::{FaultPlusWork, NotRenewed, WriteInFlight};
-            matches!(
-                expiry_cause(step),
-                Some(NotRenewed | FaultPlusWork { could_renew: true, .. } | WriteInFlight)
-            )
-        },
-        change: |params| params.renew = RenewalChoice::On,
-        holds: keeps_lock_longer,
-        min_hits: 100,
-    },
-    Claim {
-        name: "the work added to the pause, so the pause alone is harmless",
-        is_made_by: |_, step| {
-            matches!(expiry_cause(step), Some(ExpiryCause::FaultPlusWork { could_renew: true, .. }))
-        },
-        change: |params| params.work = Duration::ZERO,
-        holds: keeps_lock_longer,
-        min_hits: 5,
-    },
-    Claim {
-        name: "the service waited for the lease, so a shorter one ends the lock sooner",
-        is_made_by: |run, step| {
-            // Consul grants no shorter lease.
-            run.params().service != ServiceKind::Consul
-                && !run.workload().is_scheduled()
-                && run.params().lease == seconds(10)
-                && expiry_cause(step) == Some(ExpiryCause::Dead)
-        },
-        change: |params| params.lease = seconds(4),
-        holds: |trial| trial.changed.tenures[1].span.from < trial.run.tenures[1].span.from,
-        min_hits: 100,
-    },
-    Claim {
-        name: "a clock expired the lock, so the lock survives if that clock only runs fast",
-        is_made_by: |_, step| match step {
-            StepKind::LockEnd(_, LockEnd::KeyLost(key)) => key.fault.kind == FaultKind::ClockJump,
-            _ => matches!(step, StepKind::LockEnd(_, LockEnd::ServerClock)),
-        },
-        change: |params| params.clock = ClockAdjustment::Slew,
-        holds: keeps_lock_longer,
-        min_hits: 30,
-    },
-    Claim {
-        name: "the rival's clock expired the lock, so the database's clock keeps it",
-        is_made_by: |_, step| matches!(step, StepKind::LockEnd(_, LockEnd::RivalClock(_))),
-        change: |params| params.db_time = true,
-        holds: keeps_lock_longer,
-        min_hits: 15,
-    },
-    Claim {
-        name: "replication was asynchronous, so the lock survives without a lag",
-        is_made_by: |run, step| {
-            run.setup().profile().has_lease()
-                && matches!(step, StepKind::LockEnd(_, LockEnd::NotReplicated))
-        },
-        change: |params| params.lag = Duration::ZERO,
-        holds: keeps_lock_longer,
-        min_hits: 30,
-    },
-    Claim {
-        name: "the holder reached a bare majority, so the lock survives with all servers",
-        is_made_by: |_, step| matches!(step, StepKind::Disruption(_, Disruption::BareMajority)),
-        change: |params| {
-            let is_kept = |kind| kind != FaultKind::Partition;
-            params.faults =
-                params.faults.filter_map(|_, fault| is_kept(fault.kind).then_some(fault));
-        },
-        holds: keeps_lock_longer,
-        min_hits: 30,
-    },
-    Claim {
-        name: "keepalive ended the lock, so a longer timeout keeps it",
-        is_made_by: |_, step| matches!(step, StepKind::LockEnd(_, LockEnd::KeepaliveTimeout)),
-        change: |params| params.keepalive = seconds(600),
-        holds: keeps_lock_longer,
-        min_hits: 3,
-    },
-];
+fn is_lost(trial: &Trial) -> bool {
+    let end = trial.changed.tenures.get(trial.tenure).and_then(|tenure| tenure.end_reason);
+    end.is_some_and(|reason| reason != LockEndReason::Released)
+}
 
-const PROTECTIONS: &[Claim] = &[
-    Claim {
-        name: "renewals kept the lock, so the lease expires without them",
-        is_made_by: |run, step| {
-            // Leaders renew whatever the setting is, and so does client A in the partition scenario.
-            !run.workload().is_leader()
-                && run.params().scenario != Scenario::Partition
-                && matches!(
-                    step,
-                    StepKind::LockKept(A, Protection::Renewal)
-                        | StepKind::LockStuck(A, Protection::Renewal)
-                )
-        },
-        change: |params| params.renew = RenewalChoice::Off,
-        holds: lease_expires,
-        min_hits: 100,
-    },
-    Claim {
-        name: "the lease outlasted the pause, so a shorter one expires",
-        is_made_by: |run, step| {
-            run.params().service != ServiceKind::Consul
-                && matches!(
-                    step,
-                    StepKind::LockKept(A, Protection::LongerLease { kind: FaultKind::Pause, .. })
-                )
-        },
-        change: |params| (params.lease, params.tick) = (seconds(3), seconds(1)),
-        holds: lease_expires,
-        min_hits: 50,
-    },
-    Claim {
-        name: "a majority or a monotonic clock kept the lock, so Redis, which has neither, loses it",
-        is_made_by: |run, step| {
-            run.params().service != ServiceKind::ShedLock
-                && matches!(
-                    step,
-                    StepKind::LockKept(A, Protection::Consensus | Protection::OtherClock)
-                )
-        },
-        change: |params| (params.service, params.lease) = (ServiceKind::Redis, seconds(5)),
-        holds: |trial| loses_lock(&trial.changed),
-        min_hits: 200,
-    },
-    Claim {
-        name: "ZooKeeper had not revoked the lock yet, so the write is late with a shorter tick",
-        is_made_by: |run, step| {
-            // The shortest tick is 0.1 s, so the write must be later than that.
-            run.params().service == ServiceKind::ZooKeeper
-                && run.params().pause > Duration::from_millis(9_500)
-                && matches!(
-                    step,
-                    StepKind::LockKept(A, Protection::NotRevoked { covers_write: true, .. })
-                )
-        },
-        change: |params| {
-            (params.tick, params.max_session) = (Duration::from_millis(100), Some(seconds(60)))
-        },
-        holds: |trial| {
-            trial.changed.trace.outcome.late_accepted + trial.changed.trace.outcome.rejected > 0
-        },
-        min_hits: 5,
-    },
-    Claim {
-        name: "the minimum hold kept the lock, so it is released sooner without one",
-        is_made_by: |_, step| matches!(step, StepKind::LockKept(A, Protection::MinimumHold)),
-        change: |params| params.hold = Duration::ZERO,
-        holds: |trial| trial.changed.tenures[0].span.to < trial.run.tenures[0].span.to,
-        min_hits: 20,
-    },
-];
+fn is_kept(trial: &Trial) -> bool {
+    !is_lost(trial)
+}
 
-const OPTIONS: &[Claim] = &[
-    Claim {
-        name: "the release came before the commit, so no write is late if it comes after",
-        is_made_by: |_, step| matches!(step, StepKind::LockEnd(A, LockEnd::ReleasedEarly)),
-        change: |params| params.unlock = ReleaseTiming::AfterWriteConfirmed,
-        holds: |trial| trial.changed.tenures[0].span.to > trial.at,
-        min_hits: 50,
-    },
-    Claim {
-        name: "a release did not check the owner, so no lock is deleted with the check",
-        is_made_by: |_, step| matches!(step, StepKind::LockEnd(_, LockEnd::DeletedBy(_))),
-        change: |params| params.release = ReleaseMode::Safe,
-        holds: |trial| {
-            let mut ends = trial.changed.tenures.iter().filter_map(|tenure| tenure.end_reason);
-            !ends.any(|reason| matches!(reason, LockEndReason::Deleted { .. }))
-        },
-        min_hits: 2,
-    },
-    Claim {
-        name: "the pool shared or kept the connection, so each lock is released without one",
-        is_made_by: |run, step| {
-            run.setup().faults.is_empty()
-                && matches!(
-                    step,
-                    StepKind::LockEnd(_, LockEnd::ConnectionReused)
-                        | StepKind::LockStuck(_, Protection::Pool)
-                )
-        },
-        change: |params| params.pool = PoolMode::Session,
-        holds: |trial| !loses_lock(&trial.changed) && !trial.changed.trace.outcome.is_stuck(),
-        min_hits: 2,
-    },
-    Claim {
-        name: "the lock never expired, so another client acquires one that does",
-        is_made_by: |run, step| {
-            !run.workload().is_leader()
-                && matches!(step, StepKind::LockStuck(A, Protection::NoExpiry))
-        },
-        change: |params| params.lease = seconds(5),
-        holds: shortens_wait,
-        min_hits: 3,
-    },
-    Claim {
-        name: "the holder exited without a release, so the lock ends sooner with one",
-        is_made_by: |run, step| {
-            run.params().scenario == Scenario::Stop
-                && expiry_cause(step) == Some(ExpiryCause::NotReleased)
-        },
-        change: |params| params.shutdown = ShutdownMode::Release,
-        holds: |trial| trial.changed.tenures[0].span.to < trial.at,
-        min_hits: 20,
-    },
-    Claim {
-        name: "the holder released the lock as it exited, so it lasts longer without that",
-        is_made_by: |run, step| {
-            run.setup().profile().expires()
-                && matches!(step, StepKind::LockEnd(A, LockEnd::ReleasedAtShutdown))
-        },
-        change: |params| params.shutdown = ShutdownMode::Keep,
-        holds: |trial| trial.changed.tenures[0].span.to > trial.at,
-        min_hits: 100,
-    },
-    Claim {
-        name: "the waiter polled slowly, so it acquires the lock sooner if it polls often",
-        is_made_by: |run, step| {
-            run.params().has_option(ServiceOption::Retry)
-                && takeover(step).is_some_and(|next| next.delay == Some(TakeoverDelay::Polling))
-        },
-        change: |params| params.retry = Duration::from_millis(50),
-        holds: shortens_wait,
-        min_hits: 5,
-    },
-    Claim {
-        name: "the waiter ran out of attempts, so it keeps asking without a limit",
-        is_made_by: |_, step| matches!(step, StepKind::Rival(B, Rival::StopsPolling(_))),
-        change: |params| params.tries = None,
-        holds: |trial| trial.changed.trace.outcome.dropped.is_empty(),
-        min_hits: 10,
-    },
-    Claim {
-        name: "the receiver dropped an email, so it arrives twice without the key",
-        is_made_by: |_, step| matches!(step, StepKind::Ending(_, Ending::Rejection(_, email)) if email.reason == RejectReason::Duplicate),
-        change: |params| params.storage = StorageCheckKind::Unchecked,
-        holds: |trial| trial.changed.trace.outcome.duplicates > 0,
-        min_hits: 5,
-    },
-];
+fn deletes_nothing(trial: &Trial) -> bool {
+    let mut ends = trial.changed.tenures.iter().filter_map(|tenure| tenure.end_reason);
+    !ends.any(|reason| matches!(reason, LockEndReason::Deleted { .. }))
+}
 
-const OUTCOMES: &[Claim] = &[
-    Claim {
-        name: "storage rejected a stale copy, so a write is lost without the check",
-        is_made_by: |run, step| match step {
-            StepKind::Ending(_, Ending::Rejection(_, rejected))
-                if rejected.write.period.is_none() =>
-            {
-                let mut earlier =
-                    run.accepted_writes.iter().filter(|earlier| earlier.event < rejected.event);
-                earlier.any(|accepted| accepted.version > rejected.write.base_version)
+fn has_late_write(trial: &Trial) -> bool {
+    trial.changed.trace.outcome.late_accepted + trial.changed.trace.outcome.rejected > 0
+}
+
+fn rejects_stale_copy(run: &Run) -> bool {
+    run.rejected_writes.iter().any(|rejected| {
+        let mut earlier =
+            run.accepted_writes.iter().filter(|earlier| earlier.event < rejected.event);
+        rejected.write.period.is_none()
+            && earlier.any(|accepted| accepted.version > rejected.write.base_version)
+    })
+}
+
+fn no_faults(params: &mut Params) {
+    params.faults = FaultList::default();
+}
+
+fn no_partitions(params: &mut Params) {
+    params.faults =
+        params.faults.filter_map(|_, fault| (fault.kind != FaultKind::Partition).then_some(fault));
+}
+
+fn quick_restart(params: &mut Params) {
+    params.restart = RestartMode::Immediate;
+    params.faults = params.faults.filter_map(|_, fault| Some(fault.with_amount(millis(100))));
+}
+
+fn longer_faults(params: &mut Params) {
+    params.faults = params.faults.filter_map(|_, fault| Some(fault.with_amount(seconds(100))));
+}
+
+fn on_redis(params: &mut Params) {
+    (params.service, params.lease) = (ServiceKind::Redis, seconds(5));
+}
+
+fn longer_lease() -> Counterfactual {
+    with(|params| params.lease = seconds(200), keeps_lock_longer)
+}
+
+fn renewals() -> Counterfactual {
+    with(|params| params.renew = RenewalChoice::On, keeps_lock_longer)
+}
+
+fn no_lag() -> Counterfactual {
+    with(|params| params.lag = Duration::ZERO, keeps_lock_longer)
+}
+
+fn no_lock_delay() -> Counterfactual {
+    with(|params| params.lock_delay = Some(Duration::ZERO), shortens_wait)
+        .only(|run| !run.workload().is_scheduled())
+}
+
+fn no_pool() -> Counterfactual {
+    let is_released = |trial: &Trial| is_kept(trial) && !trial.changed.trace.outcome.is_stuck();
+    with(|params| params.pool = PoolMode::Session, is_released)
+        .only(|run| run.setup().faults.is_empty())
+}
+
+/// Leaders renew whatever the setting is, and so does client A in the partition scenario.
+fn can_stop_renewing(run: &Run) -> bool {
+    !run.workload().is_leader() && run.params().scenario != Scenario::Partition
+}
+
+/// Consul grants no lease below 10 s.
+fn can_shorten_lease(run: &Run) -> bool {
+    run.params().service != ServiceKind::Consul && run.params().lease == seconds(10)
+}
+
+fn shorter_lease(params: &mut Params) {
+    (params.lease, params.tick) = (seconds(3), seconds(1));
+}
+
+/// A kind of step, by its pattern, and its counterfactuals.
+struct Claim {
+    pattern: &'static str,
+    counterfactuals: Vec<Counterfactual>,
+}
+
+/// Defines `pattern_of`, an exhaustive match on a step, and `claims`, the list of its arms.
+macro_rules! claims {
+    ($($pattern:pat $(if $guard:expr)? => [$($counterfactual:expr),+ $(,)?],)+) => {
+        fn pattern_of(step: &StepKind) -> &'static str {
+            use {ExpiryCause::*, LockEnd::*, Protection as P, StepKind as S};
+            match step {
+                $($pattern $(if $guard)? => stringify!($pattern $($guard)?),)+
             }
-            _ => false,
-        },
-        change: |params| params.storage = StorageCheckKind::Unchecked,
-        holds: loses_update,
-        min_hits: 80,
-    },
-    Claim {
-        name: "storage checked nothing, so no write is lost with a check",
-        is_made_by: |_, step| {
-            matches!(step, StepKind::Ending(_, Ending::Overwrite { tokens: None, .. }))
-        },
-        change: |params| params.storage = StorageCheckKind::Conditional,
-        holds: |trial| !loses_update(trial),
-        min_hits: 200,
-    },
-    Claim {
-        name: "storage had not seen the higher token, so fencing the reads saves the write",
-        is_made_by: |_, step| {
-            matches!(step, StepKind::Ending(_, Ending::Overwrite { tokens: Some(_), .. }))
-        },
-        change: |params| params.fence_reads = true,
-        holds: |trial| !loses_update(trial),
-        min_hits: 5,
-    },
-    Claim {
-        name: "the lock-delay kept other clients out, so one acquires the lock earlier without it",
-        is_made_by: |_, step| {
-            matches!(step, StepKind::Ending(_, Ending::HarmlessWrite(_, NearMissReason::LockDelay)))
-                || takeover(step).is_some_and(|next| next.delay == Some(TakeoverDelay::LockDelay))
-        },
-        change: |params| params.lock_delay = Some(Duration::ZERO),
-        holds: shortens_wait,
-        min_hits: 50,
-    },
-    Claim {
-        name: "the second timer fired later, so the job runs once without the skew",
-        is_made_by: |run, step| {
-            // A pool can cause a duplicate by itself.
-            !run.setup().profile().is_pooled()
-                && takeover(step).is_some_and(|next| {
-                    matches!(next.action, RivalAction::RepeatsJob { skew: Some(_), .. })
-                })
-        },
-        change: |params| params.starts = params.starts.with(B, Duration::ZERO),
-        holds: |trial| trial.changed.trace.outcome.duplicates == 0,
-        min_hits: 50,
-    },
-    Claim {
-        name: "the renewal deadline passed, so the leader stays longer with a longer one",
-        is_made_by: |run, step| {
-            run.params().deadline.is_some()
-                && matches!(
-                    step,
-                    StepKind::Ending(
-                        A,
-                        Ending::Abort { reason: StopReason::RenewalDeadline, has_lock: true }
-                    )
-                )
-        },
-        change: |params| params.deadline = Some(seconds(6)),
-        holds: |trial| trial.changed.first_attempt(A).hold_ended_at > trial.at,
-        min_hits: 20,
-    },
-];
+        }
+
+        fn claims() -> Vec<Claim> {
+            vec![$(Claim {
+                pattern: stringify!($pattern $($guard)?),
+                counterfactuals: vec![$($counterfactual),+],
+            },)+]
+        }
+    };
+}
+
+/// Matches a protection, whether it saves the holder or blocks everyone else.
+macro_rules! kept {
+    ($protection:pat) => {
+        StepKind::LockKept(_, $protection) | StepKind::LockStuck(_, $protection)
+    };
+}
+
+claims! {
+    S::Fault(_) | S::Disruption(_, Disruption::Fault { .. } | Disruption::LongWork(_)) => [
+        inherent("the next step names the mechanism"),
+    ],
+    S::Disruption(_, Disruption::None(_)) => [inherent("it names no mechanism")],
+    S::Disruption(_, Disruption::RestoredLock) => [
+        with(|params| params.lag = Duration::ZERO, is_kept),
+    ],
+    S::Disruption(_, Disruption::BareMajority) => [with(no_partitions, keeps_lock_longer).hits(30)],
+    S::LockEnd(_, Expired { cause: Silenced(_), .. }) => [
+        longer_lease().hits(200),
+        with(no_faults, keeps_lock_longer)
+            .only(|run| run.setup().has_renewals()),
+    ],
+    S::LockEnd(_, Expired { cause: Remainder(..), .. }) => [
+        longer_lease(),
+        with(no_faults, keeps_lock_longer),
+    ],
+    S::LockEnd(_, Expired { cause: NoRetry(_), .. }) => [
+        longer_lease(),
+        with(no_faults, keeps_lock_longer),
+    ],
+    S::LockEnd(_, Expired { cause: SlowRenewal, .. }) => [
+        longer_lease(),
+        with(|params| params.interval = Some(seconds(1)), keeps_lock_longer),
+    ],
+    S::LockEnd(_, Expired { cause: NotRenewed, .. }) => [
+        longer_lease().hits(50),
+        renewals().hits(50),
+    ],
+    S::LockEnd(_, Expired { cause: FaultPlusWork { could_renew: true, .. }, .. }) => [
+        longer_lease(),
+        renewals(),
+        with(|params| params.work = Duration::ZERO, keeps_lock_longer).hits(5),
+    ],
+    S::LockEnd(_, Expired { cause: FaultPlusWork { could_renew: false, .. }, .. }) => [
+        longer_lease(),
+        with(no_faults, keeps_lock_longer),
+    ],
+    S::LockEnd(_, Expired { cause: WriteInFlight, .. }) => [
+        longer_lease().hits(50),
+        renewals().hits(50),
+    ],
+    S::LockEnd(_, Expired { cause: Dead, .. }) => [
+        longer_lease().hits(150),
+        with(|params| params.lease = seconds(4), ends_sooner)
+            .only(|run| can_shorten_lease(run) && !run.workload().is_scheduled()).hits(100),
+    ],
+    S::LockEnd(_, Expired { cause: NotReleased, .. }) => [
+        longer_lease().only(|run| run.params().scenario != Scenario::Custom),
+        with(|params| params.shutdown = ShutdownMode::Release, ends_sooner)
+            .only(|run| run.params().scenario == Scenario::Stop).hits(20),
+    ],
+    S::LockEnd(_, Expired { cause: ReleaseLost, .. }) => [
+        longer_lease().hits(50),
+        with(no_faults, is_kept),
+    ],
+    S::LockEnd(_, Expired { cause: SlowRelease, .. }) => [longer_lease()],
+    S::LockEnd(_, Expired { cause: MinimumHold, .. }) => [
+        longer_lease(),
+        with(|params| params.hold = Duration::ZERO, is_kept),
+    ],
+    S::LockEnd(_, Expired { cause: Unused, .. }) => [with(no_faults, is_kept)],
+    S::LockEnd(_, ServerClock) => [
+        with(|params| params.clock = ClockAdjustment::Slew, keeps_lock_longer).hits(15),
+    ],
+    S::LockEnd(_, KeyLost(key)) if key.is_clock_change() => [
+        with(|params| params.clock = ClockAdjustment::Slew, keeps_lock_longer).hits(15),
+    ],
+    S::LockEnd(_, KeyLost(_)) => [with(no_faults, keeps_lock_longer)],
+    S::LockEnd(_, RivalClock(_)) => [
+        with(|params| params.db_time = true, keeps_lock_longer).hits(15),
+    ],
+    S::LockEnd(_, HoldOverByClock(_)) => [with(|params| params.db_time = true, ends_later)],
+    S::LockEnd(_, NotReplicated) => [
+        no_lag().only(|run| run.setup().profile().has_lease()).hits(30),
+    ],
+    S::LockEnd(_, CopyExpired) => [no_lag()],
+    S::LockEnd(_, NotPersisted) => [
+        with(|params| params.service = ServiceKind::Etcd, keeps_lock_longer),
+    ],
+    S::LockEnd(_, Revoked(_)) => [with(no_faults, keeps_lock_longer)],
+    S::LockEnd(_, ConnectionClosed) => [with(on_redis, ends_later)],
+    S::LockEnd(_, KeepaliveTimeout) => [
+        with(|params| params.keepalive = seconds(600), keeps_lock_longer).hits(3),
+    ],
+    S::LockEnd(_, ConnectionReused) => [no_pool().hits(2)],
+    S::LockEnd(_, DeletedBy(_)) => [
+        with(|params| params.release = ReleaseMode::Safe, deletes_nothing).hits(2),
+    ],
+    S::LockEnd(_, Released(_)) => [
+        with(|params| params.hold = seconds(9), ends_later)
+            .only(|run| run.params().work < seconds(8)),
+    ],
+    S::LockEnd(_, ReleasedEarly) => [
+        with(|params| params.unlock = ReleaseTiming::AfterWriteConfirmed, ends_later).hits(50),
+    ],
+    S::LockEnd(_, ReleasedAtShutdown) => [
+        with(|params| params.shutdown = ShutdownMode::Keep, ends_later)
+            .only(|run| run.setup().profile().expires()).hits(100),
+    ],
+    kept!(P::LongerLease { .. }) => [
+        with(shorter_lease, lease_expires)
+            .only(can_shorten_lease).hits(50),
+        with(longer_faults, lease_expires),
+    ],
+    kept!(P::RenewalDuring(_)) => [with(longer_faults, is_kept)],
+    kept!(P::Undisturbed) => [inherent("nothing threatens the lock")],
+    kept!(P::DoneInTime { .. }) => [
+        with(shorter_lease, lease_expires)
+            .only(|run| can_shorten_lease(run) && !run.setup().has_renewals()),
+    ],
+    kept!(P::Renewal) => [
+        with(|params| params.renew = RenewalChoice::Off, lease_expires)
+            .only(can_stop_renewing).hits(100),
+    ],
+    kept!(P::NotRevoked { reason: Leeway::GracePeriod, .. }) => [
+        with(|params| params.service = ServiceKind::Chubby, is_lost)
+            .only(|run| run.params().pause > seconds(10)),
+    ],
+    kept!(P::NotRevoked { reason: Leeway::LateCheck, covers_write: true }) => [
+        // The shortest tick is 0.1 s, so the write must be later than that.
+        with(
+            |params| (params.tick, params.max_session) = (millis(100), Some(seconds(60))),
+            has_late_write,
+        )
+            .only(|run| {
+                run.params().service == ServiceKind::ZooKeeper && run.params().pause > millis(9_500)
+            }).hits(5),
+    ],
+    kept!(P::NotRevoked { reason: Leeway::LateCheck, .. }) => [
+        with(longer_faults, is_lost).only(|run| run.params().scenario == Scenario::Pause),
+    ],
+    kept!(P::NotRevoked { reason: Leeway::LaterStart, .. }) => [
+        inherent("a request always takes time to arrive"),
+    ],
+    kept!(P::NoExpiryWithoutLeader) => [with(on_redis, is_lost)],
+    kept!(P::OtherClock) => [
+        with(on_redis, is_lost)
+            .only(|run| run.params().service != ServiceKind::ShedLock).hits(100),
+    ],
+    kept!(P::Consensus) => [with(on_redis, is_lost).hits(100)],
+    kept!(P::SmallClockError) => [with(longer_faults, is_lost)],
+    kept!(P::ServiceClock) => [with(longer_faults, is_kept)],
+    kept!(P::Replicated) => [with(|params| params.lag = seconds(4), is_lost)],
+    kept!(P::Majority) => [with(on_redis, is_lost)],
+    kept!(P::Connection) => [
+        with(on_redis, is_lost)
+            .only(|run| run.params().scenario == Scenario::Pause && run.params().pause > seconds(5)),
+    ],
+    kept!(P::Keepalive) => [
+        with(|params| params.keepalive = seconds(1), is_lost)
+            .only(|run| !run.setup().profile().is_pooled()),
+    ],
+    kept!(P::Leaked) => [with(no_faults, shortens_wait)],
+    kept!(P::Pool) => [
+        with(|params| params.pool = PoolMode::Session, ends_sooner)
+            .only(|run| run.params().scenario != Scenario::Hang),
+    ],
+    S::LockStuck(_, P::NoExpiry) => [
+        with(|params| params.lease = seconds(5), shortens_wait)
+            .only(|run| !run.workload().is_leader()).hits(3),
+    ],
+    S::LockKept(_, P::NoExpiry) => [
+        with(shorter_lease, is_lost)
+            .only(|run| run.params().scenario == Scenario::Pause),
+    ],
+    kept!(P::MinimumHold) => [with(|params| params.hold = Duration::ZERO, ends_sooner).hits(20)],
+    S::Rival(_, Rival::AwaitsRelease(_)) => [
+        with(
+            |params| params.work += seconds(5),
+            |trial| first_acquisition(&trial.changed, B) > trial.at,
+        )
+            .only(|run| run.params().scenario == Scenario::Normal && run.params().hold.is_zero()),
+    ],
+    S::Rival(_, Rival::Takeover(Takeover { delay: Some(TakeoverDelay::LockDelay), .. })) => [
+        no_lock_delay().hits(50),
+    ],
+    S::Rival(_, Rival::Takeover(Takeover { delay: Some(TakeoverDelay::Polling), .. })) => [
+        with(|params| params.retry = millis(50), shortens_wait)
+            .only(|run| run.params().has_option(ServiceOption::Retry)).hits(5),
+    ],
+    S::Rival(_, Rival::Takeover(Takeover { delay: Some(TakeoverDelay::Outage), .. })) => [
+        with(no_faults, shortens_wait)
+            .only(|run| !run.is_recurring() && run.params().outage_mode == OutageMode::Hang),
+    ],
+    S::Rival(_, Rival::Takeover(Takeover { delay: Some(TakeoverDelay::BlockedRelease), .. })) => [
+        with(no_faults, ends_sooner)
+            .only(|run| !run.is_recurring()),
+    ],
+    S::Rival(_, Rival::Takeover(Takeover { action: RivalAction::RepeatsJob { skew: Some(_), .. }, .. })) => [
+        // A pool can cause a duplicate by itself.
+        with(
+            |params| params.starts = params.starts.with(B, Duration::ZERO),
+            |trial| trial.changed.trace.outcome.duplicates == 0,
+        )
+            .only(|run| !run.setup().profile().is_pooled()).hits(50),
+    ],
+    S::Rival(_, Rival::Takeover(Takeover { delay: None, .. })) => [
+        inherent("any client can acquire a free lock"),
+    ],
+    S::Rival(_, Rival::Skips { .. }) => [
+        with(|params| params.starts = params.starts.with(B, seconds(30)), shortens_wait)
+            .only(|run| run.params().scenario == Scenario::Normal && !run.setup().profile().is_pooled()),
+    ],
+    S::Rival(_, Rival::StopsPolling(_)) => [
+        with(|params| params.tries = None, |trial| trial.changed.trace.outcome.dropped.is_empty()).hits(10),
+    ],
+    S::Rival(_, Rival::LosesSession { .. }) => [
+        with(
+            |params| (params.lease, params.tick) = (seconds(200), seconds(10)),
+            |trial| trial.changed.trace.outcome.dropped.is_empty(),
+        ),
+    ],
+    S::Rival(_, Rival::UnusedGrant) => [with(no_faults, shortens_wait)],
+    S::Rival(_, Rival::WaitsForever) => [
+        with(no_faults, shortens_wait)
+            .only(|run| !run.setup().profile().is_pooled()),
+    ],
+    S::Ending(_, Ending::Overwrite { .. }) => [
+        with(
+            |params| params.storage = StorageCheckKind::Conditional,
+            |trial| !loses_update(trial),
+        ).hits(200),
+        with(|params| params.fence_reads = true, |trial| !loses_update(trial))
+            .only(|run| run.params().storage == StorageCheckKind::Fencing).hits(5),
+    ],
+    S::Ending(_, Ending::Rejection(_, email)) if email.reason == RejectReason::Duplicate => [
+        with(
+            |params| params.storage = StorageCheckKind::Unchecked,
+            |trial| trial.changed.trace.outcome.duplicates > 0,
+        ).hits(5),
+    ],
+    S::Ending(_, Ending::Rejection(..)) => [
+        with(|params| params.storage = StorageCheckKind::Unchecked, loses_update)
+            .only(rejects_stale_copy).hits(80),
+    ],
+    S::Ending(_, Ending::Duplicate(_)) => [
+        with(
+            |params| params.storage = StorageCheckKind::IdempotencyKey,
+            |trial| trial.changed.trace.outcome.duplicates == 0,
+        ),
+    ],
+    S::Ending(_, Ending::HarmlessWrite(_, NearMissReason::LockDelay)) => [no_lock_delay()],
+    S::Ending(_, Ending::HarmlessWrite(_, NearMissReason::RestartDelay)) => [
+        with(quick_restart, loses_update),
+    ],
+    S::Ending(_, Ending::HarmlessWrite(..) | Ending::Reacquires(_)) => [
+        inherent("it is luck, and no mechanism"),
+    ],
+    S::Ending(_, Ending::Abort { reason: StopReason::RenewalDeadline, has_lock: true }) => [
+        with(
+            |params| params.deadline = Some(seconds(6)),
+            |trial| trial.changed.first_attempt(A).hold_ended_at > trial.at,
+        )
+            .only(|run| run.params().deadline.is_some()).hits(20),
+    ],
+    S::Ending(_, Ending::Abort { .. } | Ending::KeepsWorking { .. } | Ending::Completes(_)) => [
+        inherent("it says how the work ends"),
+    ],
+}
 
 #[test]
 fn every_claimed_mechanism_decides_its_step() {
     let runs = runs();
     let chains: Vec<_> = runs.iter().map(|run| explain(run).chain).collect();
     let mut failures = Vec::new();
-    for claim in [LOCK_ENDS, PROTECTIONS, OPTIONS, OUTCOMES].into_iter().flatten() {
-        let mut hits = 0;
-        for (run, chain) in runs.iter().zip(&chains) {
-            let is_claim = |kind| (claim.is_made_by)(run, kind);
-            let Some(step) = chain.steps.iter().find(|step| is_claim(&step.kind)) else { continue };
-            let changed = Run::of(&run.resolved.to_custom().edit(claim.change));
-            hits += 1;
-            if !(claim.holds)(&Trial { run, at: run.trace.events[step.event].at, changed }) {
-                failures.push(format!("{}: {}", claim.name, query_string(run.params())));
+    for Claim { pattern, counterfactuals } in claims() {
+        for (index, counterfactual) in counterfactuals.iter().enumerate() {
+            let mut hits = 0;
+            for (run, chain) in
+                runs.iter().zip(&chains).filter(|(run, _)| (counterfactual.applies)(run))
+            {
+                let Some(step) = chain.steps.iter().find(|step| pattern_of(&step.kind) == pattern)
+                else {
+                    continue;
+                };
+                let changed = Run::of(&run.resolved.to_custom().edit(counterfactual.change));
+                let (at, tenure) =
+                    (run.trace.events[step.event].at, chain.tenure.unwrap_or_default());
+                hits += 1;
+                if !(counterfactual.holds)(&Trial { run, at, tenure, changed }) {
+                    failures.push(format!("{pattern} [{index}]: {}", query_string(run.params())));
+                }
             }
-        }
-        println!("{hits:5} hits: {}", claim.name);
-        if hits < claim.min_hits {
-            failures.push(format!("{}: only {hits} hits", claim.name));
+            println!("{hits:5} hits: {pattern} [{index}]");
+            if hits < counterfactual.min_hits {
+                failures.push(format!("{pattern} [{index}]: only {hits} hits"));
+            }
         }
     }
     assert!(failures.is_empty(), "{failures:#?}");

@@ -228,7 +228,10 @@ impl RequiredValues {
     /// renews works through several renewals, so that the limits hold for any duration. Any other
     /// holder does no work, so that a failure is certain for any duration.
     pub fn base_run(self, lock: &Resolved) -> Resolved {
-        let lock = &effective_settings(lock);
+        // The limits of a leader presume a timer that stops it, as the library's note says.
+        let needs_timer = lock.setup().has_unaware_leaders();
+        let lock =
+            &effective_settings(lock).edit(|params| params.abort_on_lease_loss |= needs_timer);
         let setup = lock.setup();
         let work = match self.work {
             _ if setup.workload.kind().is_leader() => None,
@@ -392,10 +395,7 @@ impl RequiredValues {
 
 /// Returns the settings that the library really uses, if it adjusts invalid ones.
 pub fn effective_settings(lock: &Resolved) -> Resolved {
-    let adjust = lock.params().library().and_then(|library| library.adjust);
-    adjust
-        .filter(|_| lock.params().rule_violation().is_some())
-        .map_or(*lock, |adjust| lock.edit(adjust))
+    lock.edit(|params| *params = params.adjusted())
 }
 
 /// Returns whether a limit shows that the lock is broken, whatever the user requires.

@@ -258,7 +258,9 @@ fn every_key_changes_the_run_or_is_rejected() {
                 )
             });
             let accepted: Vec<_> = inputs
-                .filter(|(_, notices)| notices.is_empty())
+                .filter(|(input, notices)| {
+                    notices.is_empty() && input.query.lock.adjusted() == input.query.lock
+                })
                 // The run has no storage check unless the lock protects data.
                 .map(|(input, _)| {
                     (*input.query.run().setup(), input.query.lock.resolve().setup().check)

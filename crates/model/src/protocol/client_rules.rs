@@ -104,6 +104,8 @@ pub struct KeyClientRules {
     /// Whether a waiter sleeps until it is notified of a release or the lease that it last saw has
     /// expired, instead of polling.
     pub subscribes_to_release: bool,
+    /// Whether the library tells a leader that its lease has expired.
+    pub reports_expiry: bool,
 }
 
 impl KeyClientRules {
@@ -122,6 +124,7 @@ impl KeyClientRules {
         on_error: RequestErrorPolicy::LikeDenial,
         reconnect_delay: Duration::ZERO,
         subscribes_to_release: false,
+        reports_expiry: true,
     };
 }
 

@@ -132,6 +132,11 @@ impl ServiceProfile {
         matches!(self.protocol, Protocol::Record(_))
     }
 
+    /// Returns whether the service keeps a session for a fixed time after its lease has expired.
+    pub fn has_grace_period(&self) -> bool {
+        matches!(self.protocol, Protocol::Sessions(rules) if !rules.grace_period.is_zero())
+    }
+
     /// Returns whether a holder watches its lock, and so learns immediately that it has lost it.
     pub fn notifies_holder(&self) -> bool {
         matches!(self.protocol, Protocol::Sessions(rules) if rules.holder_watches)

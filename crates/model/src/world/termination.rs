@@ -88,6 +88,16 @@ impl World {
         })
     }
 
+    /// Returns whether a former leader will never stop working, and has had the time to write again.
+    fn is_stale_forever(&self, id: ClientId) -> bool {
+        let setup = self.setup();
+        setup.has_unaware_leaders()
+            && !self.clients[id.index()].keeps_renewing(self.now)
+            && self.faults.last_activity.is_some_and(|last| {
+                self.now >= last + setup.granted_lease() + setup.max_work_duration() * 2
+            })
+    }
+
     /// Returns whether a write is on its way to storage. Its client may already have exited.
     fn has_write_in_flight(&self) -> bool {
         self.event_queue.iter().any(|(_, event)| {
@@ -234,7 +244,9 @@ impl RunStatus for World {
     }
 
     fn is_lock_shared(&self) -> bool {
-        self.profile().is_pooled() || self.service.has_split_brain()
+        self.profile().is_pooled()
+            || self.service.has_split_brain()
+            || self.setup().has_unaware_leaders()
     }
 
     fn is_lock_pooled(&self) -> bool {
@@ -266,7 +278,7 @@ impl RunStatus for World {
                 .service
                 .holder()
                 .is_some_and(|id| self.clients[id.index()].is_between_updates() && is_stable(id))
-            && self.clients_in(&[Working]).all(is_stable)
+            && self.clients_in(&[Working]).all(|id| is_stable(id) || self.is_stale_forever(id))
             && !self.is_split_brain_settling()
     }
 

@@ -2,6 +2,7 @@
 //! analysis, the view or the checker.
 
 mod bands;
+mod causes;
 mod chubby;
 mod claims;
 mod clocks;

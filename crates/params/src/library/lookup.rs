@@ -1,9 +1,9 @@
 //! Looks up a library's defaults, fields, notes and rules in its spec.
 
-use locksim_model::{Duration, Setup};
+use locksim_model::{Duration, ServiceKind, Setup};
 
 use super::settings::Rule;
-use super::{Field, LibraryId, LibrarySpec, NoteTopic, Relation};
+use super::{Field, LibraryId, LibrarySpec, Note, NoteTopic, Relation};
 use crate::{Key, Keyword, Params, Query};
 
 impl LibraryId {
@@ -70,11 +70,32 @@ impl Params {
         notes.iter().filter(move |it| it.topic == topic).map(|it| it.text)
     }
 
+    /// Returns whether the client library never reports a lost lock, so that only the application can
+    /// stop a leader.
+    pub fn needs_own_lease_timer(&self) -> bool {
+        self.service == ServiceKind::ShedLock
+            || self
+                .notes_on(NoteTopic::Partition)
+                .any(|text| text == Note::LOCK_LOSS_UNREPORTED.text)
+    }
+
     /// Applies the settings and the client behavior of the selected library, if any, to `setup`.
     pub(crate) fn configure_library(&self, setup: &mut Setup) {
         if let Some(library) = self.library() {
-            (library.configure)(self, setup);
+            (library.configure)(&self.adjusted(), setup);
         }
+    }
+
+    /// Returns the settings that the library really uses, if it adjusts invalid ones.
+    #[must_use]
+    pub fn adjusted(&self) -> Params {
+        let mut params = *self;
+        if let Some(adjust) = self.library().and_then(|library| library.adjust)
+            && self.rule_violation().is_some()
+        {
+            adjust(&mut params);
+        }
+        params
     }
 
     /// Returns the first library rule that these settings violate. A violation does not prevent the

@@ -1,5 +1,6 @@
 //! The colors of the diagram, named by their purpose.
 
+use locksim_analysis::explanation::Tone;
 use locksim_model::ClientId;
 
 /// An sRGB color.
@@ -54,6 +55,10 @@ pub enum ColorRole {
     Surface,
     /// A violation, such as a lost update. Red is reserved for violations.
     Danger,
+    /// The headline of a run that only timing has saved.
+    Luck,
+    /// The headline of a safe run.
+    Safe,
     /// Content drawn on top of [`ColorRole::Danger`].
     OnDanger,
     /// A pale red background.
@@ -117,6 +122,8 @@ impl ColorRole {
             ColorRole::Hairline,
             ColorRole::Surface,
             ColorRole::Danger,
+            ColorRole::Luck,
+            ColorRole::Safe,
             ColorRole::OnDanger,
             ColorRole::DangerSurface,
             ColorRole::ProtectedSurface,
@@ -130,6 +137,16 @@ impl ColorRole {
     /// Returns the role for a client's base color.
     pub fn for_client(client: ClientId) -> ColorRole {
         ColorRole::Client(client, Shade::Base)
+    }
+
+    /// Returns the role for a headline, which is neutral without a tone.
+    pub fn for_tone(tone: Option<Tone>) -> ColorRole {
+        match tone {
+            Some(Tone::Failure) => ColorRole::Danger,
+            Some(Tone::Luck) => ColorRole::Luck,
+            Some(Tone::Safe) => ColorRole::Safe,
+            None => ColorRole::Foreground,
+        }
     }
 
     /// Returns this role's color in `theme`.
@@ -146,6 +163,8 @@ impl ColorRole {
             ColorRole::Hairline => pick((0xd9dce1, 0x383d46)),
             ColorRole::Surface => pick((0xf1f2f4, 0x23272e)),
             ColorRole::Danger => pick((0xc2122b, 0xff7380)),
+            ColorRole::Luck => pick((0x9a5200, 0xffb454)),
+            ColorRole::Safe => pick((0x17692f, 0x6fd68d)),
             ColorRole::OnDanger => pick((0xffffff, 0x2b0006)),
             ColorRole::DangerSurface => pick((0xfbe3e6, 0x45191f)),
             ColorRole::ProtectedSurface => pick((0x9bd5ad, 0x1f5c37)),
@@ -177,6 +196,8 @@ impl ColorRole {
             ColorRole::Hairline => "hairline",
             ColorRole::Surface => "surface",
             ColorRole::Danger => "bad",
+            ColorRole::Luck => "luck",
+            ColorRole::Safe => "safe",
             ColorRole::OnDanger => "on-bad",
             ColorRole::DangerSurface => "bad-surface",
             ColorRole::ProtectedSurface => "protected-surface",
@@ -235,6 +256,8 @@ mod tests {
             (ColorRole::Foreground, ColorRole::ProtectedSurface),
             (ColorRole::Foreground, ColorRole::Highlight),
             (ColorRole::Danger, ColorRole::Background),
+            (ColorRole::Luck, ColorRole::Background),
+            (ColorRole::Safe, ColorRole::Background),
             (ColorRole::OnDanger, ColorRole::Danger),
         ];
         texts.extend(clients().map(|client| {

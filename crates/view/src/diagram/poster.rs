@@ -62,7 +62,10 @@ pub fn animation_frames(scene: &Scene) -> Vec<(Diagram, u16)> {
         column.write_steps(scene, diagram.markers.len());
         column
     };
-    let mut frames = vec![(captioned(&end, &scene.title(), title_color(scene)), VERDICT_FRAME_MS)];
+    let mut frames = vec![(
+        captioned(&end, &scene.title(), ColorRole::for_tone(scene.tone())),
+        VERDICT_FRAME_MS,
+    )];
     for elapsed_ms in (0..scene.story().duration_ms as u32).step_by(FRAME_MS.into()) {
         let playhead = scene.story().playhead_at(elapsed_ms.into(), &axis);
         let options = SceneOptions { markers: Markers::Shown, ..SceneOptions::new(WIDTH, &axis) };
@@ -107,10 +110,6 @@ pub fn poster(scene: &Scene, url: &str) -> Diagram {
     with_background(column.shapes, column.y + MARGIN - 12.0, diagram)
 }
 
-fn title_color(scene: &Scene) -> ColorRole {
-    if scene.title_is_failure() { ColorRole::Danger } else { ColorRole::Foreground }
-}
-
 /// Puts shapes on an opaque background, so that they are legible on any page.
 fn with_background(shapes: Vec<Shape>, height: f64, diagram: Diagram) -> Diagram {
     let (width, height) = (WIDTH + 2.0 * MARGIN, height.ceil());
@@ -150,7 +149,7 @@ impl TextColumn {
 
     /// Appends the title, the steps and the notes of the verdict.
     fn write_verdict(&mut self, scene: &Scene) {
-        self.write_wrapped(&scene.title(), 22, true, title_color(scene));
+        self.write_wrapped(&scene.title(), 22, true, ColorRole::for_tone(scene.tone()));
         self.write_steps(scene, scene.verdict.steps.len());
         for note in &scene.verdict.notes {
             self.write_wrapped(note, 14, false, ColorRole::Muted);

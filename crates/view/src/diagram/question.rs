@@ -3,6 +3,7 @@
 use locksim_analysis::Run;
 use locksim_analysis::quiz::QuizQuestion;
 use locksim_model::Time;
+use locksim_model::causes::Causes;
 use locksim_model::event::{LockEndReason, Write};
 use locksim_params::{Quiz, QuizSubject};
 
@@ -54,7 +55,8 @@ fn redact_holder(mut run: Run, from: Time) -> Run {
     for tenure in &mut run.tenures {
         tenure.span.to = tenure.span.to.min(from);
         tenure.lease_expired_at = tenure.lease_expired_at.min(from);
-        // Otherwise, the label of a fault that ended the tenure would name the client.
+        // Otherwise, the bar would show how the tenure ends.
+        tenure.end = None;
         tenure.end_reason = Some(LockEndReason::Released);
     }
     run.keys.retain(|key| key.span.from < from);
@@ -66,6 +68,7 @@ fn redact_holder(mut run: Run, from: Time) -> Run {
         client.lock_lost_at = None;
         client.tenure = client.tenure.filter(|&tenure| tenure < run.tenures.len());
     }
+    run.trace.causes = Causes::default();
     run.lease_overlap = None;
     run.work_overlaps.clear();
     run

@@ -2,6 +2,7 @@
 
 use std::sync::OnceLock;
 
+use locksim_analysis::explanation::Tone;
 use locksim_analysis::run::Interval;
 use locksim_analysis::{Run, explain, explain_within};
 use locksim_model::engine::StepBudget;
@@ -339,10 +340,11 @@ impl Scene {
         format!("Timeline. {} {}", captions.join(" "), self.title())
     }
 
-    /// Returns whether [`Scene::title`] reports a failure and nothing else.
-    pub fn title_is_failure(&self) -> bool {
-        self.verdict.is_failure
-            && self.compared.as_ref().is_none_or(|other| other.verdict.is_failure)
+    /// Returns the tone of [`Scene::title`]. A comparison has one only if both runs share it.
+    pub fn tone(&self) -> Option<Tone> {
+        self.verdict.tone.filter(|tone| {
+            self.compared.as_ref().is_none_or(|other| other.verdict.tone == Some(*tone))
+        })
     }
 
     /// Returns the title of the verdict or, in a comparison, those of both runs.

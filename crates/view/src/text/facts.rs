@@ -3,7 +3,7 @@
 use locksim_model::property::{Amount, Proof};
 use locksim_model::{Property, Trace};
 
-use super::log::LogLine;
+use super::log::{LogLine, lines_up_to};
 use super::names::join_with_and;
 use super::precision::format_exact;
 
@@ -85,7 +85,6 @@ fn describe_proof(trace: &Trace, lines: &[LogLine], Proof { property, events }: 
 /// Returns the number of the log step that describes an event. If the log omits the event, returns
 /// the number of the step before it.
 fn step_number(lines: &[LogLine], event: usize) -> String {
-    let after = lines.partition_point(|line| line.event_index <= event);
-    let step = after.checked_sub(1).and_then(|index| lines.get(index)).or(lines.first());
+    let step = lines_up_to(lines, event).next_back().or(lines.first());
     step.map(|line| line.number.to_string()).unwrap_or_default()
 }

@@ -51,6 +51,28 @@ pub fn fault_names(kind: FaultKind) -> FaultNames {
     FaultNames { noun, extent_prefix }
 }
 
+/// Returns the noun for a fault that lasts for some time, as in "the lease outlasts the *pause*".
+pub(super) fn fault_noun(kind: FaultKind) -> &'static str {
+    match kind {
+        FaultKind::Pause => "pause",
+        FaultKind::MessageLoss => "lost message",
+        FaultKind::Hang => "hang",
+        FaultKind::Delay => "delay",
+        FaultKind::Partition | FaultKind::SplitBrain => "partition",
+        FaultKind::Failover => "failover",
+        FaultKind::Restart
+        | FaultKind::Outage
+        | FaultKind::RefusingOutage
+        | FaultKind::StateLossOutage => "outage",
+        FaultKind::Crash
+        | FaultKind::ClockJump
+        | FaultKind::ClockRollback
+        | FaultKind::Shutdown
+        | FaultKind::Revoke
+        | FaultKind::ReleaseFailure => "fault",
+    }
+}
+
 /// Describes a point in a client's job, such as "just before A writes".
 pub fn anchor_clause(client: ClientId, anchor: Anchor) -> String {
     match anchor {
@@ -193,9 +215,11 @@ pub fn route_name(client: ClientId, route: Route, setup: &Setup) -> String {
 pub fn message_name(client: ClientId, route: Route, topic: MessageTopic, setup: &Setup) -> String {
     let request = match topic {
         MessageTopic::Request | MessageTopic::Grant => "lock request",
+        MessageTopic::Renewal if !setup.profile().has_lease() => "check of the lock",
         MessageTopic::Renewal => "renewal",
         MessageTopic::Release => "release",
         MessageTopic::Read => "read",
+        MessageTopic::Write if setup.workload.kind().is_scheduled() => "email",
         MessageTopic::Write => "write",
         MessageTopic::Notification => "request",
     };

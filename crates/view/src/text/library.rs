@@ -7,6 +7,7 @@ use locksim_model::{ClientId, FaultKind, ServiceKind};
 use locksim_params::library::{LibraryId, Relation, RuleViolation};
 use locksim_params::{Params, Resolved};
 
+use super::assumption::PATRONI_CAVEAT;
 use super::precision::format_exact;
 use super::services::CONSUL_LOCK_CAVEAT;
 use super::settings::describe_setting;
@@ -75,10 +76,7 @@ pub fn validation_error(run: &Resolved) -> Option<String> {
 /// a crash or pause of the tool. The model stops both, so it shows one writer where there are two.
 pub fn child_process_caveat(params: &Params) -> Option<&'static str> {
     match params.library().map(|it| it.id) {
-        Some(LibraryId::Patroni) => Some(
-            "If only the Patroni process crashes or pauses, its PostgreSQL keeps accepting writes \
-             alongside the new primary until someone stops it.",
-        ),
+        Some(LibraryId::Patroni) => Some(PATRONI_CAVEAT),
         _ => (params.service == ServiceKind::Consul).then_some(CONSUL_LOCK_CAVEAT),
     }
 }
@@ -87,16 +85,26 @@ pub fn child_process_caveat(params: &Params) -> Option<&'static str> {
 pub fn abort_override(run: &Run) -> Option<String> {
     let name = run.params().library()?.name;
     let stated = run.resolved.setup_without_library().abort_policy(ClientId::A);
+    let is_latch = run.params().library == Some(LibraryId::Curator) && run.workload().is_leader();
     let has_aborted =
         run.attempts().any(|attempt| attempt.acquired_at.is_some() && attempt.aborted.is_some());
     match run.setup().abort_policy(ClientId::A).cmp(&stated) {
-        Ordering::Greater if has_aborted && !run.params().abort_on_lease_loss => Some(format!(
-            "With {name}, a holder that renews always stops when it loses the lock, even with abort=off."
-        )),
-        Ordering::Less => Some(format!(
+        Ordering::Greater
+            if !run.workload().is_leader() && has_aborted && !run.params().abort_on_lease_loss =>
+        {
+            Some(format!(
+                "With {name}, a holder that renews always stops when it loses the lock, even with abort=off."
+            ))
+        }
+        Ordering::Less if is_latch && !run.setup().faults.is_empty() => Some(format!(
             "With {name}, a leader steps down by the library’s own rule, even with abort=on."
         )),
-        Ordering::Greater | Ordering::Equal => None,
+        Ordering::Equal if is_latch && has_aborted && !run.params().abort_on_lease_loss => {
+            Some(format!(
+                "With {name}, a leader steps down as soon as it is disconnected, even with abort=off."
+            ))
+        }
+        Ordering::Less | Ordering::Greater | Ordering::Equal => None,
     }
 }
 

@@ -1,11 +1,11 @@
 //! The step log, which lists the notable events of a run as numbered sentences.
 
-use locksim_analysis::annotation::AnnotatedEvent;
+use locksim_analysis::annotation::{AnnotatedEvent, Omission, OmissionKind, omissions};
 use locksim_analysis::{Run, annotate};
 use locksim_model::Time;
 use locksim_model::event::Node;
 
-use super::events::{NarrationStyle, describe_event};
+use super::events::{NarrationStyle, describe_event, describe_omission};
 use super::names::{actor_name, format_instant};
 
 /// One entry in the step log.
@@ -20,34 +20,66 @@ pub struct LogLine {
     /// The description of the event.
     pub text: String,
     /// The index of the event in [`Trace::events`](locksim_model::Trace::events). If the step
-    /// covers several events, this is the index of the first.
-    pub event_index: usize,
+    /// covers several events, this is the index of the first. `None` if the line says what fails to
+    /// happen.
+    pub event_index: Option<usize>,
 }
 
 /// Returns the step log of a run.
 pub fn step_log(run: &Run) -> Vec<LogLine> {
-    let events = annotate(run);
-    let described = events
-        .iter()
-        .filter_map(|it| Some((it, describe_event(it, NarrationStyle::Log, run.setup())?)));
-    let line = |(number, (&AnnotatedEvent { at, actor, event: event_index, .. }, text))| LogLine {
-        number,
-        at,
-        actor,
-        text,
-        event_index,
+    let of_event = |event: &AnnotatedEvent| {
+        let text = describe_event(event, NarrationStyle::Log, run.setup())?;
+        Some(LogLine {
+            number: 0,
+            at: event.at,
+            actor: event.actor,
+            text,
+            event_index: Some(event.event),
+        })
     };
-    (1..).zip(described).map(line).collect()
+    let of_omission = |Omission { at, kind, .. }| {
+        let actor = match kind {
+            OmissionKind::Messages(streak) => Node::Client(streak.header.client),
+            OmissionKind::Jobs { .. } => Node::Storage,
+        };
+        LogLine {
+            number: 0,
+            at,
+            actor,
+            text: describe_omission(kind, &run.trace),
+            event_index: None,
+        }
+    };
+    let (mut lines, mut omissions) = (Vec::new(), omissions(run).into_iter().peekable());
+    for event in annotate(run) {
+        while let Some(omission) = omissions.next_if(|omission| omission.next_event <= event.event)
+        {
+            lines.push(of_omission(omission));
+        }
+        lines.extend(of_event(&event));
+    }
+    lines.extend(omissions.map(of_omission));
+    (1..).zip(&mut lines).for_each(|(number, line)| line.number = number);
+    lines
+}
+
+/// Returns the lines that describe the event at `index` or an earlier one.
+pub(super) fn lines_up_to(
+    lines: &[LogLine],
+    index: usize,
+) -> impl DoubleEndedIterator<Item = &LogLine> {
+    lines.iter().filter(move |line| line.event_index.is_some_and(|event| event <= index))
 }
 
 /// Returns the line that describes the event at `index` of a run's trace. The log folds a repeated
 /// event into its first occurrence, and omits others that the line before them implies.
 pub fn line_of_event<'a>(run: &Run, lines: &'a [LogLine], index: usize) -> Option<&'a LogLine> {
-    let earlier = &lines[..lines.partition_point(|line| line.event_index <= index)];
-    let same = earlier.iter().rfind(|line| run.are_alike(line.event_index, index));
+    let earlier = || lines_up_to(lines, index);
+    let same =
+        earlier().rfind(|line| line.event_index.is_some_and(|event| run.are_alike(event, index)));
     let first_of_event =
-        |line: &LogLine| earlier.iter().find(|it| it.event_index == line.event_index);
-    same.and_then(first_of_event).or(earlier.last())
+        |line: &LogLine| earlier().find(|other| other.event_index == line.event_index);
+    same.and_then(first_of_event).or(earlier().next_back())
 }
 
 /// Formats the step log as plain text, with one line per step.

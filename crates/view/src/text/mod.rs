@@ -4,6 +4,7 @@
 //! The step log and the captions narrate the same events in two styles (see [`describe_event`]).
 //! They share their vocabulary with the [`verdict()`] and the [`labels`].
 
+pub mod assumption;
 pub mod comparison;
 pub mod editor;
 mod events;

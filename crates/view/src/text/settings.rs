@@ -3,7 +3,7 @@
 
 use locksim_model::protocol::{ReleaseMode, RenewMode};
 use locksim_model::{
-    JobTrigger, OutageMode, ReleaseTiming, ServiceKind, Setup, StorageCheckKind, WorkloadKind,
+    JobTrigger, OutageMode, ReleaseTiming, ServiceKind, StorageCheckKind, WorkloadKind,
 };
 use locksim_params::schema::name;
 use locksim_params::{
@@ -22,7 +22,7 @@ pub fn format_value(key: &Key, run: &Resolved) -> String {
     let printed = key.kind.print(run.params().get(key));
     match (key.name, run.params().get(key)) {
         (name::LEASE, Value::Duration(_)) => {
-            format_exact(run.params().lease) + &granted_lease_suffix(run.setup())
+            format_exact(run.params().lease) + &granted_lease_suffix(run)
         }
         (name::LATENCY | name::JITTER | name::RETRY | name::LAG, _) => printed + " ms",
         (name::SLEW, _) => printed + " ppm",
@@ -196,9 +196,12 @@ fn find_choice_label(key: &str, keyword: &str) -> Option<&'static str> {
 
 /// Returns a note such as " (etcd grants 2 s)" if the run has a different lease than the client
 /// requested. Otherwise, returns an empty string.
-pub fn granted_lease_suffix(setup: &Setup) -> String {
+pub fn granted_lease_suffix(run: &Resolved) -> String {
+    let (params, setup) = (run.params(), run.setup());
     let (service, granted) = (setup.service.kind(), setup.granted_lease());
-    if setup.service.requested_lease().is_none_or(|lease| lease == granted) {
+    if let Some(library) = params.library().filter(|_| params.adjusted().lease != params.lease) {
+        format!(" ({} raises it to {})", library.name, format_exact(granted))
+    } else if setup.service.requested_lease().is_none_or(|lease| lease == granted) {
         String::new()
     } else if service == ServiceKind::Consul {
         format!(" (Consul rejects this TTL, so the run uses {})", format_exact(granted))

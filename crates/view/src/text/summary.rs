@@ -82,6 +82,9 @@ pub fn scenario_clause(scenario: Scenario, run: &Resolved) -> String {
     match scenario {
         Scenario::Normal => "nothing fails",
         Scenario::Pause => "A pauses",
+        Scenario::CheckPause if !run.setup().profile().has_lease() => {
+            "A checks its lock, then pauses"
+        }
         Scenario::CheckPause => "A checks its lease, then pauses",
         Scenario::Overrun => "A works",
         Scenario::Delay => "A’s write is delayed",
@@ -249,6 +252,7 @@ pub fn describe_non_defaults_beside_code(run: &Resolved) -> String {
 /// Describes the non-default settings other than those in `omitted`, which have their own controls.
 /// Each sentence starts with a space.
 pub fn describe_options_except(run: &Resolved, omitted: &[&Key]) -> String {
+    let run = &run.edit(|params| *params = params.adjusted());
     // The scenario's description already includes the outage mode.
     let options = changed_options(run).filter(|key| **key != OUTAGE_MODE && !omitted.contains(key));
     let options = options.filter(|key| **key != RELEASE || run.setup().has_releases());
@@ -278,6 +282,9 @@ fn describe_implied_settings(run: &Resolved) -> String {
         }
         (ClientABehavior::LongWorkWithRenewal, false, false) => " Client A works throughout.",
         (ClientABehavior::LongWorkWithRenewal, true, true) => " Client A renews its lease.",
+        (ClientABehavior::ChecksLease, true, _) if !setup.profile().has_lease() => {
+            " Client A checks its lock before writing."
+        }
         (ClientABehavior::ChecksLease, true, _) => " Client A checks its lease before writing.",
         (
             ClientABehavior::LongWorkWithRenewal
@@ -287,7 +294,6 @@ fn describe_implied_settings(run: &Resolved) -> String {
             ..,
         ) => "",
     };
-    let renewal = (custom.renew != params.renew).then(|| " Renewals stop at write time.".into());
     let lag = (custom.lag != params.lag && (LAG.is_relevant)(params)).then(|| {
         format!(
             " The replica lags by {}, the least with which it misses A’s lock.",
@@ -297,7 +303,7 @@ fn describe_implied_settings(run: &Resolved) -> String {
     let reach = reachable_servers_clause(setup)
         .filter(|_| params.scenario != Scenario::Custom)
         .map(|it| format!(" Client {it}."));
-    [Some(job.into()), renewal, lag, reach].into_iter().flatten().collect::<Vec<String>>().concat()
+    [Some(job.into()), lag, reach].into_iter().flatten().collect::<Vec<String>>().concat()
 }
 
 /// Returns the summary shown above a run's diagram.
@@ -329,7 +335,7 @@ pub fn run_summary(run: &Run) -> String {
         workload_clause(params.workload).map(|it| format!("{it}{every}, and ")).unwrap_or_default();
     format!(
         "With {service}, {workload}{scenario}{duration}{lease}{}. The {} {}.{}{}",
-        granted_lease_suffix(setup),
+        granted_lease_suffix(run),
         receiver_name(params.workload),
         storage_check_clause(params.storage),
         describe_fenced_reads(params),

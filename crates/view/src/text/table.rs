@@ -1,6 +1,6 @@
 //! The text of the table of services: its choices, its column heads and its footnotes.
 
-use locksim_analysis::table::{Assumption, TableCheck, column_params};
+use locksim_analysis::table::{TableCheck, column_params};
 use locksim_model::{ServiceKind, StorageCheckKind};
 use locksim_params::Params;
 
@@ -68,21 +68,4 @@ pub fn durations(params: &Params) -> String {
         lease.as_deref().unwrap_or("a lock that never expires"),
         format_duration(params.pause)
     )
-}
-
-/// Returns the footnote for an assumption.
-pub fn footnote(assumption: Assumption) -> &'static str {
-    match assumption {
-        Assumption::NoRenewal => "Nothing renews the lease while A works.",
-        Assumption::RenewsUntilWrite => {
-            "Client A stops renewing its lease when it sends its write."
-        }
-        Assumption::IgnoresExpiry => {
-            "Client A keeps working, even if its lease expires by its own clock."
-        }
-        Assumption::BareMajority => {
-            "Client A can reach only a bare majority of the servers, so it cannot spare one."
-        }
-        Assumption::LaggingReplica => "The replica takes over before it has received A’s lock.",
-    }
 }

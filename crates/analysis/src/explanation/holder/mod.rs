@@ -3,16 +3,16 @@
 mod lock_end;
 mod survival;
 
+use locksim_model::causes::{FailedMessages, FaultId, ObservedFault};
 use locksim_model::event::{LockEndReason, MessageTopic};
+use locksim_model::service::FailoverMode;
 use locksim_model::{
     ClientId, Duration, Event, EventKind, FaultKind, RenewalPolicy, RunEndReason, Target, Time,
 };
 
-use super::ending::is_sent_in;
-use super::faults::ObservedFault;
 use super::step::{Disruption, LockEnd, Progress, Step, StepKind};
 use crate::diagnosis::Cause;
-use crate::run::{ClientAttempt, NEVER, Run, Tenure};
+use crate::run::{AcceptedWrite, ClientAttempt, NEVER, Run, Tenure};
 use crate::sort::CompactSort as _;
 
 /// Work that takes longer than this is worth a step of its own.
@@ -29,7 +29,7 @@ pub(super) struct Holder<'a> {
     pub attempt: &'a ClientAttempt,
     /// The index of the event that ends the tenure.
     end_event: Option<usize>,
-    /// The faults during the tenure, most likely culprit first.
+    /// The faults that can affect the client before its tenure ends, most likely culprit first.
     faults: Vec<ObservedFault>,
 }
 
@@ -40,23 +40,20 @@ pub(super) struct Fate {
 }
 
 impl<'a> Holder<'a> {
-    /// Collects the facts about the tenure at `index`. Where several `faults` could explain
+    /// Collects the facts about the tenure at `index`. Where several faults could explain
     /// something, those among `causes` are preferred, and then the longest.
-    pub fn new(run: &'a Run, index: usize, faults: &[ObservedFault], causes: &[Cause]) -> Self {
+    pub fn new(run: &'a Run, index: usize, causes: &[Cause]) -> Self {
         let tenure = &run.tenures[index];
         let (client, span) = (tenure.client, tenure.span);
         let attempt = run.attempts().find(|attempt| attempt.tenure == Some(index));
-        let mut faults = faults.to_vec();
-        faults.retain(|fault| fault.affects(client, run) && fault.overlaps(span.from, span.to));
+        let mut faults = run.trace.causes.faults.clone();
+        faults.retain(|fault| affects(fault, client, run));
         faults.compact_sort_by_key(|observed| {
             let is_partial = matches!(observed.fault.target, Target::Connection(_, Some(_)));
             let is_cause = causes.contains(&Cause::Fault(observed.fault));
             (!is_cause, is_partial, std::cmp::Reverse(observed.fault.duration()))
         });
-        let end_event = run.next_event(
-            tenure.event,
-            |event| matches!(event.kind, EventKind::LockEnded { client: id, .. } if id == client),
-        );
+        let end_event = tenure.end.map(|end| end.event);
         // A fault at the very time of the end can still come after it.
         faults.retain(|fault| end_event.is_none_or(|end| fault.event <= end));
         let attempt = attempt.unwrap_or_else(|| run.attempt_at(client, span.from));
@@ -71,7 +68,7 @@ impl<'a> Holder<'a> {
     /// Explains why the lock ended or, if the holder kept it for as long as it wanted, why it
     /// survived.
     pub fn fate(&self) -> Fate {
-        self.tenure.end_reason.and_then(|reason| self.lock_end(reason)).unwrap_or_else(|| {
+        self.lock_end().unwrap_or_else(|| {
             let Fate { disruption, lock } = self.survival();
             // A client that aborts has no use for the lock that it keeps.
             Fate {
@@ -95,8 +92,70 @@ impl<'a> Holder<'a> {
         self.ended(None, LockEnd::Released(self.tenure.span.duration())).lock
     }
 
+    /// Returns the most likely culprit among the faults that share the effect `id`.
+    fn fault(&self, id: FaultId) -> &ObservedFault {
+        self.faults.iter().find(|fault| fault.id == id).unwrap_or(&self.run.trace.causes[id])
+    }
+
+    /// Returns the most likely culprit among the faults that make messages on `topic` fail from `since`
+    /// on, while the tenure lasts. A server that does not end the tenure is ignored.
+    pub fn obstacle(&self, topic: MessageTopic, since: Time) -> Option<&ObservedFault> {
+        let deciding = self.tenure.end.and_then(|end| Some(end.period?.lease.server));
+        let matters = |streak: &&FailedMessages| {
+            since <= streak.last
+                && streak.first <= self.tenure.span.to
+                && streak.header.route.server().is_none_or(|server| Some(server) == deciding)
+        };
+        let culprits: Vec<FaultId> = self
+            .run
+            .failed_messages(self.attempt, topic)
+            .filter(matters)
+            .map(|streak| streak.fault)
+            .collect();
+        self.faults
+            .iter()
+            .find(|fault| culprits.contains(&fault.id))
+            .or(culprits.first().map(|id| self.fault(*id)))
+    }
+
+    /// Returns whether `fault` makes a renewal of the lease fail.
+    fn stops_renewals(&self, fault: &ObservedFault) -> bool {
+        let mut streaks = self.run.failed_messages(self.attempt, MessageTopic::Renewal);
+        self.run.setup().profile().expires()
+            && streaks.any(|streak| {
+                streak.fault == fault.id
+                    && streak.header.route.server().is_none()
+                    && self.tenure.span.from <= streak.last
+            })
+    }
+
+    /// Returns the step for the crash, shutdown or permanent hang that ends the holder's attempt.
+    pub fn halt(&self) -> Option<Step> {
+        self.caused_by(self.run.trace.causes.faults.iter().find(|observed| {
+            [FaultKind::Crash, FaultKind::Shutdown, FaultKind::Hang].contains(&observed.fault.kind)
+                && observed.span.to == NEVER
+                && std::ptr::eq(self.run.attempt_of(observed.event), self.attempt)
+                && observed.span.from <= self.attempt.hold_ended_at
+        }))
+    }
+
+    /// Returns the step in which the holder starts its job.
+    pub fn job_start(&self) -> Option<Step> {
+        self.acquisition(Disruption::None(self.attempt.period?))
+    }
+
+    fn acquisition(&self, disruption: Disruption) -> Option<Step> {
+        let event = self.run.next_event(self.tenure.event, |event| {
+            event.client() == Some(self.client) && matches!(event.kind, EventKind::Acquired { .. })
+        })?;
+        self.is_used()
+            .then_some(Step { event, kind: StepKind::Disruption(self.client, disruption) })
+    }
+
+    /// Returns the most likely culprit among the faults during the tenure that satisfy `matches`.
     fn find(&self, matches: impl Fn(&ObservedFault) -> bool) -> Option<&ObservedFault> {
-        self.faults.iter().find(|fault| matches(fault))
+        let span = self.tenure.span;
+        self.faults.iter().find(|fault| fault.overlaps(span.from, span.to) && matches(fault))
     }
 
     fn find_kind(&self, kinds: &[FaultKind]) -> Option<&ObservedFault> {
@@ -137,6 +196,17 @@ impl<'a> Holder<'a> {
         Step { event: fault.event, kind: StepKind::Disruption(self.client, disruption) }
     }
 
+    /// Adds what is left of a lease that ends at `expiry`, if a fault outlasts only that remainder.
+    fn with_lease_left(&self, mut step: Step, expiry: Time) -> Step {
+        if let StepKind::Disruption(_, Disruption::Fault { fault, lease_left, .. }) = &mut step.kind
+            && fault.span.duration() < self.run.setup().granted_lease()
+            && fault.span.contains(expiry)
+        {
+            *lease_left = Some(expiry.since(fault.span.from));
+        }
+        step
+    }
+
     /// Returns the step for a fault that does something other than stopping renewals.
     fn caused_by(&self, fault: Option<&ObservedFault>) -> Option<Step> {
         fault.map(|fault| self.disruption(fault, false))
@@ -145,12 +215,8 @@ impl<'a> Holder<'a> {
     fn long_work(&self) -> Option<Step> {
         let work = self.run.setup().clients[self.client].work;
         let is_long = work > LONG_WORK.min(self.run.setup().granted_lease() / 2);
-        let event = self.run.next_event(self.tenure.event, |event| {
-            event.client() == Some(self.client) && matches!(event.kind, EventKind::Acquired { .. })
-        })?;
-        let kind = StepKind::Disruption(self.client, Disruption::LongWork(work));
-        (is_long && self.is_used() && !self.run.workload().is_leader())
-            .then_some(Step { event, kind })
+        self.acquisition(Disruption::LongWork(work))
+            .filter(|_| is_long && !self.run.workload().is_leader())
     }
 
     /// Returns whether the client learns of the grant while it still has the lock.
@@ -164,22 +230,15 @@ impl<'a> Holder<'a> {
         self.run.setup().clients[self.client].renewal
     }
 
-    /// Returns whether the holder's only write arrives after its local lease has expired, but
-    /// before the service ends the lock.
-    fn writes_before_revocation(&self) -> bool {
-        let Some(expiry) = self.attempt.lease_expired_at.filter(|_| self.is_used()) else {
-            return false;
-        };
-        !self.run.workload().is_leader()
-            && self.run.accepted_writes.iter().any(|accepted| {
-                (expiry..self.tenure.span.to).contains(&accepted.at)
-                    && !self
-                        .attempt
-                        .renewals
-                        .iter()
-                        .any(|renewal| (expiry..accepted.at).contains(renewal))
-                    && is_sent_in(self.run, &accepted.write, self.attempt)
-            })
+    /// Returns the holder's only write if that arrives after its local lease has expired, but before
+    /// the service ends the lock.
+    fn overdue_write(&self) -> Option<&AcceptedWrite> {
+        let write = self
+            .run
+            .writes_of(self.attempt)
+            .next()
+            .filter(|_| self.is_used() && !self.run.workload().is_leader())?;
+        (!write.has_lease && self.end_event.is_none_or(|end| write.event < end)).then_some(write)
     }
 
     /// Returns the event in which the holder defers its release, and the end of its minimum hold.
@@ -192,4 +251,13 @@ impl<'a> Holder<'a> {
             _ => None,
         })
     }
+}
+
+/// Returns whether a fault can affect the lock of `client`.
+pub(super) fn affects(observed: &ObservedFault, client: ClientId, run: &Run) -> bool {
+    let profile = run.setup().profile();
+    observed.fault.target.client().is_none_or(|target| target == client)
+        || observed.fault.kind == FaultKind::SplitBrain
+            && profile.failover == FailoverMode::Promotion
+        || observed.is_clock_change() && profile.uses_client_clocks()
 }

@@ -1,35 +1,28 @@
 //! Explains why a holder kept its lock.
 
+use locksim_model::causes::ObservedFault;
 use locksim_model::protocol::Protocol;
 use locksim_model::service::LeaseClock;
-use locksim_model::{EventKind, FaultKind, RenewalPolicy, Target};
+use locksim_model::{EventKind, FaultKind, RenewalPolicy, Target, Time};
 
 use super::{Fate, Holder};
-use crate::explanation::faults::ObservedFault;
-use crate::explanation::step::{Disruption, Protection, Step, StepKind};
+
+use crate::explanation::step::{Leeway, Protection, Step, StepKind};
 use crate::run::NEVER;
 
 impl Holder<'_> {
     /// Explains why the lock survives its most likely threat.
     pub fn survival(&self) -> Fate {
         use FaultKind::{Crash, Hang, ReleaseFailure, Shutdown};
-        let (run, profile) = (self.run, self.run.setup().profile());
+        let run = self.run;
         let is_stuck = self.is_stuck();
         let exit = self.find(|observed| {
             [Crash, Hang, ReleaseFailure, Shutdown].contains(&observed.fault.kind)
                 && observed.span.to == NEVER
         });
         let fault = exit.filter(|_| is_stuck).or(self.threat());
-        let stops_renewals = fault.is_some_and(|observed| {
-            profile.expires()
-                && self.renewal_policy() == RenewalPolicy::Always
-                && self.attempt.hold_ended_at > observed.span.from
-                && observed.fault.target.server().is_none()
-                && (observed.is_outage()
-                    || [FaultKind::Pause, FaultKind::Partition].contains(&observed.fault.kind))
-        });
         let mut disruption = match fault {
-            Some(fault) => Some(self.disruption(fault, stops_renewals)),
+            Some(fault) => Some(self.disruption(fault, self.stops_renewals(fault))),
             None if is_stuck => None,
             None => self.long_work(),
         };
@@ -39,19 +32,24 @@ impl Holder<'_> {
             }
 
             (_, Some(step)) => self.protection(fault, step.event),
-            _ if self.writes_before_revocation() => self.protection(None, self.tenure.event),
+            _ if self.overdue_write().is_some() => self.protection(None, self.tenure.event),
             _ if is_stuck || run.workload().is_leader() => self
                 .protection(None, self.tenure.event)
                 .or(Some((self.tenure.event, Protection::Undisturbed)).filter(|_| !is_stuck)),
             _ => None,
         };
-        if let (Some((expiry, Protection::NotRevoked { .. })), Some(step)) = (lock, &mut disruption)
-            && let StepKind::Disruption(_, Disruption::Fault { fault, lease_left, .. }) =
-                &mut step.kind
-            && fault.span.duration() < run.setup().granted_lease()
-        {
-            let left = run.trace.events[expiry].at.since(fault.span.from);
-            *lease_left = Some(left).filter(|left| *left <= fault.span.duration());
+        match lock {
+            Some((expiry, Protection::NotRevoked { .. })) => {
+                disruption =
+                    disruption.map(|step| self.with_lease_left(step, run.trace.events[expiry].at))
+            }
+            // A renewal that is merely postponed decides nothing.
+            Some((_, Protection::LongerLease { kind: FaultKind::Pause, .. }))
+                if self.attempt.aborted.is_none() =>
+            {
+                disruption = self.caused_by(fault)
+            }
+            _ => {}
         }
         let lock = lock.map(|(event, protection)| {
             let kind = if is_stuck { StepKind::LockStuck } else { StepKind::LockKept };
@@ -74,10 +72,16 @@ impl Holder<'_> {
                 .filter(is_in_tenure)
         };
         let is_renewal = |kind| matches!(kind, EventKind::Renewed { .. });
-        let survived = fault.and_then(|fault| fault.end_event).filter(is_in_tenure);
+        let is_needed = |fault: &&ObservedFault| fault.span.to <= self.attempt.hold_ended_at;
+        let survived =
+            fault.filter(is_needed).and_then(|fault| fault.end_event).filter(is_in_tenure);
         let shown = survived.unwrap_or(start);
         if let Some(protection) = fault.and_then(|fault| self.immunity(fault)) {
-            return Some((shown, protection));
+            let end = fault.and_then(|fault| fault.end_event).filter(is_in_tenure);
+            return Some((
+                end.filter(|_| self.attempt.period.is_none()).unwrap_or(shown),
+                protection,
+            ));
         }
         if self.attempt.leaked_at.is_some() && self.is_stuck() {
             return Some((shown, Protection::Leaked));
@@ -85,49 +89,70 @@ impl Holder<'_> {
         if !profile.expires() {
             let protection = match profile.protocol {
                 _ if profile.is_pooled() && self.end_event.is_none() => Protection::Pool,
+                Protocol::Connection(_)
+                    if fault
+                        .is_some_and(|observed| observed.fault.kind == FaultKind::Partition)
+                        && !self.is_stuck() =>
+                {
+                    Protection::Keepalive
+                }
                 Protocol::Connection(_) => Protection::Connection,
                 _ => Protection::NoExpiry,
             };
             return Some((shown, protection));
         }
-        if let Some(outage) = fault.filter(|fault| fault.is_outage())
-            && matches!(profile.protocol, Protocol::Sessions(_))
-            && run.local_deadline(self.client, outage.span.from) < Some(outage.span.to)
-        {
-            return Some((shown, Protection::NoExpiryWithoutLeader));
-        }
         if let Some(expiry) = own_event(start, |kind| kind == EventKind::LocalLeaseExpired) {
-            let until = own_event(expiry, is_renewal).or(self.end_event);
-            let limit =
-                run.trace.events[expiry].at + setup.handover_delay() + setup.max_latency() * 4;
-            let is_routine = until.is_some_and(|event| run.trace.events[event].at <= limit);
-            return Some((
-                expiry,
-                Protection::NotRevoked {
-                    is_routine,
-                    covers_write: self.writes_before_revocation(),
-                },
-            ));
-        }
-        let renewal = own_event(shown, is_renewal).or_else(|| own_event(start, is_renewal));
-        match fault.filter(|fault| survived.is_some() && fault.span.duration() < lease) {
-            Some(observed) => {
-                let needs_renewal = own_event(shown, is_renewal).is_some()
-                    && run.local_deadline(self.client, observed.span.from)
-                        < Some(self.attempt.hold_ended_at);
-                Some((shown, Protection::LongerLease { kind: observed.fault.kind, needs_renewal }))
+            let at = run.trace.events[expiry].at;
+            if run.is_lease_suspended(self.client, at)
+                && fault.is_some_and(ObservedFault::is_outage)
+            {
+                return Some((shown, Protection::NoExpiryWithoutLeader));
             }
-            None if self.attempt.hold_ended_at.since(self.tenure.span.from) > lease => {
+            let (reason, covers_write) = (self.leeway(at), self.overdue_write().is_some());
+            return Some((expiry, Protection::NotRevoked { reason, covers_write }));
+        }
+        let renewal = own_event(start, is_renewal);
+        let stalls_only_work = |observed: &ObservedFault| {
+            self.renewal_policy() == RenewalPolicy::Always
+                && (observed.fault.kind == FaultKind::Hang
+                    || observed.fault.target.writer().is_some())
+        };
+        match fault.filter(|_| survived.is_some()) {
+            Some(stall) if stalls_only_work(stall) => Some((
+                renewal.unwrap_or(shown).min(shown),
+                Protection::RenewalDuring(stall.fault.kind),
+            )),
+            Some(observed) if observed.span.duration() < lease => {
+                let renews = own_event(shown, is_renewal).is_some();
+                Some((shown, Protection::LongerLease { kind: observed.fault.kind, renews }))
+            }
+            _ if self.attempt.hold_ended_at.since(self.tenure.span.from) > lease => {
                 Some((renewal?, Protection::Renewal))
             }
-            None => {
+            _ => {
                 let is_release =
                     |kind| matches!(kind, EventKind::Releasing | EventKind::ReleaseDeferred { .. });
-                Some((
-                    own_event(start, is_release)?,
-                    Protection::DoneInTime { has_renewed: !self.attempt.renewals.is_empty() },
-                ))
+                let has_renewed = !self.attempt.renewals.is_empty();
+                Some((own_event(start, is_release)?, Protection::DoneInTime { has_renewed }))
             }
+        }
+    }
+
+    /// Returns why the service keeps a lock whose local lease expires at `expiry`.
+    fn leeway(&self, expiry: Time) -> Leeway {
+        let causes = &self.run.trace.causes;
+        let needed_until = self.overdue_write().map_or(self.tenure.span.to, |write| write.at);
+        let has_passed = causes.period_at(self.client, expiry).is_some_and(|period| {
+            period.restarted_by.is_none()
+                && period.until <= needed_until
+                && causes.period_at(self.client, period.until) == Some(period)
+        });
+        if self.run.setup().profile().has_grace_period() {
+            Leeway::GracePeriod
+        } else if has_passed {
+            Leeway::LateCheck
+        } else {
+            Leeway::LaterStart
         }
     }
 

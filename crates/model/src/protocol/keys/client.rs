@@ -375,7 +375,10 @@ impl KeyLock {
         self.deadline.clear();
         // A leader without a renewal deadline steps down when its lease expires, as with
         // node-redlock's `using`.
-        if self.options.holds_until_canceled && self.options.renewal_deadline.is_none() {
+        if self.options.holds_until_canceled
+            && self.options.renewal_deadline.is_none()
+            && self.options.client_rules.keys().reports_expiry
+        {
             self.deadline.set(self.id, sent_at + self.validity(), context);
         }
         self.schedule_renewal(sent_at + self.options.renewal_interval, context);

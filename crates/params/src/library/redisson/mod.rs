@@ -14,7 +14,7 @@ pub(super) mod syntax;
 use locksim_model::protocol::{
     CleanupPolicy, ClientRules, KeyClientRules, RenewalRetry, RequestErrorPolicy, Transport,
 };
-use locksim_model::{Duration, ServiceKind, Setup};
+use locksim_model::{AbortPolicy, ClientSetup, Duration, ServiceKind, Setup};
 
 use super::{
     ExampleClient, Field, FieldCondition, Language, LibraryId, LibrarySpec, LogMessage, Note,
@@ -57,7 +57,13 @@ impl Settings {
             cleanup: CleanupPolicy::LeaveToExpire,
             reconnect_delay: Duration::from_secs(3),
             subscribes_to_release: true,
+            reports_expiry: false,
             ..KeyClientRules::STANDARD
+        });
+        // The watchdog tells the application nothing, so only a timer of its own stops a leader.
+        *setup = setup.map_clients(|_, client| match client.abort {
+            AbortPolicy::OnLockLost => ClientSetup { abort: AbortPolicy::Never, ..client },
+            AbortPolicy::Never | AbortPolicy::OnLocalExpiry => client,
         });
     }
 }

@@ -167,7 +167,7 @@ pub fn figure_height(query: &ResolvedQuery) -> u32 {
     let summary = [
         describe_non_defaults(query.run()),
         scenario_suffix(query.run()),
-        granted_lease_suffix(query.run().setup()),
+        granted_lease_suffix(query.run()),
     ]
     .concat();
     let steps = scene.verdict.steps.iter().map(|step| step.text.clone());

@@ -14,7 +14,8 @@ use crate::text::{LogLine, Verdict, actor_name, step_log, verdict};
 /// property.
 pub fn json(run: &Run, query: &str) -> String {
     let trace = &run.trace;
-    let lines = step_log(run);
+    let mut lines = step_log(run);
+    lines.retain(|line| line.event_index.is_some());
     let text = |event: usize| line_for_event(&lines, event).map(|line| &line.text);
     let mut outcome = value!(trace.outcome);
     outcome["headline"] = trace.outcome.class().keyword().into();
@@ -30,9 +31,10 @@ pub fn json(run: &Run, query: &str) -> String {
         .filter_map(|proof| Some((proof.property.proof_json_key()?.into(), value!(proof.events))))
         .collect();
     let verdict = verdict(run, &explain(run));
-    let Verdict { title, steps, notes, causes, .. } = &verdict;
+    let Verdict { title, tone, steps, notes, causes } = &verdict;
     let verdict = value!({
         "title": title,
+        "tone": tone,
         "steps": steps,
         "notes": notes,
         "reason": verdict.reason(),
@@ -64,5 +66,8 @@ fn name_and_details(kind: &EventKind) -> (String, Value) {
 
 /// Returns the log line that describes an event. `lines` must be sorted by event index.
 fn line_for_event(lines: &[LogLine], event: usize) -> Option<&LogLine> {
-    lines.binary_search_by_key(&event, |line| line.event_index).ok().map(|index| &lines[index])
+    lines
+        .binary_search_by_key(&Some(event), |line| line.event_index)
+        .ok()
+        .map(|index| &lines[index])
 }

@@ -356,9 +356,8 @@ impl DiagramBuilder<'_> {
     /// Scheduled jobs and leaders check often, so only their checks immediately before a pause are
     /// marked.
     fn draw_lease_checks(&mut self, lane: Lane, client: &ClientAttempt) {
-        let pauses_at = |at: Time| client.pauses.iter().any(|pause| pause.from == at);
         let repeats = self.run.is_recurring();
-        for &at in client.lease_checks.iter().filter(|&&at| !repeats || pauses_at(at)) {
+        for &at in client.lease_checks.iter().filter(|&&at| !repeats || client.is_paused(at)) {
             let (x, y) = (self.x(at).within(self.left + 7.0, self.right - 7.0), lane.top);
             self.space.reserve(Rect::new(x - 8.0, y - 8.0, x + 8.0, y + 8.0), ObstacleKind::Solid);
             if self.has_reached(at) {

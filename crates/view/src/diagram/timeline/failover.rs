@@ -75,7 +75,7 @@ impl DiagramBuilder<'_> {
         if self.has_reached(span.from) {
             self.draw_fault_icon(ServiceFaultKind::ReplicaPromoted, icon);
         }
-        let candidates = match self.run.client_on_old_primary(span.from) {
+        let candidates = match failover.stranded_client {
             Some(client) => labels::old_primary(client),
             None => labels::failed_server(failover),
         };
@@ -86,7 +86,7 @@ impl DiagramBuilder<'_> {
     fn draw_replicated_lock(&mut self, row: Lane, failover: &Failover, tenure: &Tenure) {
         let Some(lag) = failover.replication_lag else { return };
         let to = match tenure.end_reason {
-            Some(LockEndReason::StateLost) if tenure.span.to == failover.span.from => return,
+            Some(LockEndReason::StateLost) => return,
             // A copy expires on its own, but any other removal must be replicated.
             Some(LockEndReason::Expired) | None => tenure.span.to,
             Some(_) => tenure.span.to + lag,

@@ -25,7 +25,7 @@ impl Headline {
     pub fn new(verdict: &Verdict, width: f64, layout: Layout) -> Headline {
         let (font_size, min_lines) = if layout.is_wide() { (17, 1) } else { (14, 2) };
         let lines = wrap(&verdict.title, font_size, true, width - layout.sizes().gutter - 2.0);
-        let color = if verdict.is_failure { ColorRole::Danger } else { ColorRole::Foreground };
+        let color = ColorRole::for_tone(verdict.tone);
         let height =
             (lines.len().max(min_lines) as f64 * LINE_HEIGHT * f64::from(font_size)).ceil();
         Headline { lines, font_size, color, height }

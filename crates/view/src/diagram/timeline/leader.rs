@@ -101,8 +101,7 @@ impl DiagramBuilder<'_> {
         let run = self.run;
         for client in run.setup().client_ids() {
             let own = run.accepted_writes.iter().filter(|it| it.write.client == client);
-            let routine: Vec<&AcceptedWrite> =
-                own.filter(|it| !run.is_slow_write(&it.write, it.at)).collect();
+            let routine: Vec<&AcceptedWrite> = own.filter(|write| !write.sent.is_slow()).collect();
             let (mut ends, mut between) = (Vec::new(), Vec::new());
             let distance =
                 |from: &AcceptedWrite, to: &AcceptedWrite| self.x(to.at) - self.x(from.at);

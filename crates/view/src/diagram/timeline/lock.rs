@@ -81,10 +81,9 @@ impl DiagramBuilder<'_> {
             return;
         };
         let is_crowded = self.run.first_attempts.len() > 3;
-        let is_lost =
-            |delayed: &DelayedMessage| delayed.at == tenure.span.from && delayed.delay.is_none();
+        let is_lost = |delayed: &DelayedMessage| delayed.delay.is_none();
         if is_crowded
-            || client.delayed_messages.iter().any(is_lost)
+            || self.run.delayed_grant(client, index).is_some_and(is_lost)
             || !self.has_reached(acquired)
             || acquired.since(tenure.span.from) > Duration::from_secs(2)
         {

@@ -131,9 +131,7 @@ impl DiagramBuilder<'_> {
             let below = self.lanes.clients.get(client.index() + 1).unwrap_or(&self.lanes.storage);
             let y = (from.y + below.top) / 2.0;
             let x = at((y - from.y) / (to.y - from.y)).x;
-            let latency = self.run.setup().latency;
-            let delay = arrival.at.since(arrival.write.sent_at).saturating_sub(latency);
-            let candidates = labels::slow_write(client, delay);
+            let candidates = labels::slow_write(client, arrival.sent.delay);
             let label = self.floating_label(
                 candidates,
                 LabelAnchor::Start(x + 14.0),

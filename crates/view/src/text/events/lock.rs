@@ -69,6 +69,9 @@ impl Narrator<'_> {
                     + &repeat_count_suffix(count)
             }
             LockAnnotation::SessionResumed => format!("Client {me} reconnects to {service}."),
+            LockAnnotation::LeaseChecked { .. } if !profile.has_lease() => format!(
+                "Client {me} checks its lock just before writing, and sees no sign that it is lost."
+            ),
             LockAnnotation::LeaseChecked { is_clock_correct, .. } => {
                 let subject = if is_clock_correct { "It" } else { "By its own clock, the lease" };
                 format!(

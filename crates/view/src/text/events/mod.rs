@@ -3,6 +3,7 @@
 
 mod fault;
 mod lock;
+mod omission;
 mod server;
 mod storage;
 mod tenure;
@@ -13,6 +14,7 @@ use locksim_analysis::run::Overlap;
 use locksim_model::event::Token;
 use locksim_model::{ClientId, Duration, Setup, Time, WorkloadKind};
 
+pub(super) use self::omission::describe_omission;
 use super::names::join_clients;
 use super::phrases::format_approx;
 use super::precision::format_exact;

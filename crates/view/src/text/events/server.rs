@@ -62,11 +62,8 @@ impl Narrator<'_> {
                     .then(|| format!(" with a replication lag of {}", format_exact(behind)));
                 let replicated =
                     holder.map(|client| format!(" {client}’s lock has been replicated."));
-                let remark = match self.service_text.promotion {
-                    Some(remark) => Some(format!(" {remark}")),
-                    None => (!profile.has_lease())
-                        .then(|| format!(" {}.", sentence_case(mechanisms.replication))),
-                };
+                let remark = (!profile.has_lease())
+                    .then(|| format!(" {}.", sentence_case(mechanisms.replication)));
                 let [lag, replicated, remark] =
                     [lag, replicated, remark].map(Option::unwrap_or_default);
                 format!("{}{lag}.{replicated}{remark}", sentence_case(mechanisms.failover))

@@ -6,7 +6,7 @@ use locksim_analysis::annotation::{
 };
 use locksim_model::event::{LockEndReason, Node};
 
-use locksim_model::{ClientId, StorageCheckKind};
+use locksim_model::{ClientId, ServiceKind, StorageCheckKind};
 
 use super::{Narrator, repeat_count_suffix, token_suffix};
 use crate::text::names::{actor_name, format_instant, join_with_and};
@@ -16,12 +16,23 @@ use crate::text::services::{ReleaseText, release_text};
 impl Narrator<'_> {
     pub(super) fn log_tenure(&self, client: ClientId, annotation: &TenureAnnotation) -> String {
         let service = self.service_text.name;
+        let has_queue = self.setup.service.kind() != ServiceKind::Consul;
         let names = |servers: &[Node]| {
             join_with_and(
                 &servers.iter().map(|it| actor_name(*it, self.setup)).collect::<Vec<String>>(),
             )
         };
         match *annotation {
+            // Consul has no queue: its waiters watch the key, and race for it.
+            TenureAnnotation::Queued(_) if !has_queue => {
+                format!("Client {client} finds the lock taken, and watches its key.")
+            }
+            TenureAnnotation::WaiterRemoved { has_left: true } if !has_queue => {
+                format!("Client {client} stops waiting.")
+            }
+            TenureAnnotation::WaiterRemoved { .. } if !has_queue => {
+                format!("{client}’s session ends.")
+            }
             TenureAnnotation::Queued(Some(token)) => {
                 format!(
                     "Client {client} joins the queue. {service} assigns it token {token} in advance."

@@ -34,7 +34,7 @@ impl Narrator<'_> {
             }
             WorkAnnotation::WriteSent { token, .. } => {
                 let blocking = match self.setup.clients[me].renewal == RenewalPolicy::UntilWrite {
-                    true => " It blocks until the reply arrives, so it stops renewing.",
+                    true => " It stops its periodic renewals.",
                     false => "",
                 };
                 format!("Client {me} sends its write{}.{blocking}", token_suffix(token))
@@ -42,7 +42,7 @@ impl Narrator<'_> {
             WorkAnnotation::WriteReplyReceived { accepted } => {
                 let result = match (self.setup.workload.kind(), accepted) {
                     (WorkloadKind::Update, true) if self.setup.workload.min_hold().is_zero() => {
-                        "write was accepted, so it releases the lock"
+                        "write was accepted, so it sends its release"
                     }
                     (WorkloadKind::Update | WorkloadKind::Leader, true) => "write was accepted",
                     (WorkloadKind::Update, false) => "write was rejected, so it stops",
@@ -68,7 +68,7 @@ impl Narrator<'_> {
                         "Client {me} notices that its lease has expired and aborts its work without writing."
                     )
                 }
-                AbortReason::SteppedDown if has_lock => {
+                AbortReason::SteppedDown if has_lock && has_lease => {
                     format!("Client {me} steps down even though it still holds the lock.")
                 }
                 AbortReason::SteppedDown => format!("Client {me} steps down."),
@@ -141,10 +141,13 @@ impl Narrator<'_> {
                 AbortReason::LockLost => {
                     format!("Client {me} sees that its lease has expired and aborts its work.")
                 }
-                AbortReason::SteppedDown if has_lock => {
+                AbortReason::SteppedDown if has_lock && has_lease => {
                     format!(
                         "Client {me} still holds the lock but cannot confirm it, so it steps down."
                     )
+                }
+                AbortReason::SteppedDown if has_lock => {
+                    format!("Client {me} steps down because its lease has expired.")
                 }
                 AbortReason::SteppedDown => {
                     format!("Client {me} has lost the lock and steps down.")
@@ -156,7 +159,7 @@ impl Narrator<'_> {
                     )
                 }
                 AbortReason::SessionEnded => {
-                    format!("Client {me} loses its place in the queue and stops waiting.")
+                    format!("Client {me} loses its session and stops waiting.")
                 }
                 AbortReason::AttemptsExhausted => {
                     format!("Client {me} gives up waiting for the lock.")

@@ -24,7 +24,6 @@ pub static TEXT: ServiceText = ServiceText {
         leader_lost: "Chubby loses its master and is unavailable until it elects a new one.",
         leader_elected: "Chubby has a new master, which resets every lease to its full duration.",
     }),
-    promotion: None,
     describe_in_doubt: Some(|client| {
         format!("Client {client}’s session is in jeopardy because its local lease has expired.")
     }),

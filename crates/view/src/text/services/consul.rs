@@ -22,7 +22,7 @@ pub static TEXT: ServiceText = ServiceText {
         clock: "Consul times sessions with a monotonic clock, which never jumps",
         failover: "Consul loses its leader",
         replication: "a majority of Consul’s servers stored the lock before granting it",
-        late_expiry: Some("Consul waits twice as long before it frees the lock"),
+        late_expiry: Some("Consul keeps the lock for twice the lease"),
         expiry: |lease| {
             format!("the lock expires after {}, twice the lease", format_exact(lease * 2))
         },
@@ -31,7 +31,6 @@ pub static TEXT: ServiceText = ServiceText {
         leader_lost: "Consul loses its leader and is unavailable until it elects a new one.",
         leader_elected: "Consul has a new leader, which resets every session to its full TTL.",
     }),
-    promotion: None,
     describe_in_doubt: None,
     manual_unlock: Some("Destroy its session."),
     limits_caveat: Some(

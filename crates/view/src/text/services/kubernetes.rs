@@ -19,14 +19,13 @@ pub static TEXT: ServiceText = ServiceText {
         clock: "each candidate times the Lease with its own monotonic clock",
         failover: "the etcd cluster behind Kubernetes loses its leader",
         replication: "a majority of etcd’s servers stored the Lease before the API server replied",
-        late_expiry: Some("a waiting client notices that only when it polls"),
+        late_expiry: Some("no other client has taken it over yet"),
         expiry: super::lease_expires,
     },
     election: Some(ElectionText {
         leader_lost: "The etcd cluster behind Kubernetes loses its leader, so requests go unanswered.",
         leader_elected: "Kubernetes is available again, but does not extend the Lease.",
     }),
-    promotion: None,
     describe_in_doubt: None,
     manual_unlock: None,
     limits_caveat: Some(

@@ -40,8 +40,6 @@ pub struct ServiceText {
     pub mechanisms: MechanismText,
     /// The text for leader elections. `None` if the service has no leader.
     pub election: Option<ElectionText>,
-    /// A caveat about how the model promotes a replica.
-    pub promotion: Option<&'static str>,
     /// Describes the client library's warning that its session may have expired. `None` if the
     /// library gives no such warning.
     pub describe_in_doubt: Option<fn(ClientId) -> String>,

@@ -21,7 +21,6 @@ pub static TEXT: ServiceText = ServiceText {
         expiry: super::lease_expires,
     },
     election: None,
-    promotion: None,
     describe_in_doubt: None,
     manual_unlock: Some("Find its session in pg_locks and terminate it with pg_terminate_backend."),
     limits_caveat: Some(

@@ -21,10 +21,6 @@ pub static TEXT: ServiceText = ServiceText {
         expiry: super::lease_expires,
     },
     election: None,
-    promotion: Some(
-        "By default, Sentinel waits 30 s before it promotes a replica, so a shorter lease would \
-         have expired by then.",
-    ),
     describe_in_doubt: None,
     manual_unlock: Some("Delete its key in Redis."),
     limits_caveat: None,

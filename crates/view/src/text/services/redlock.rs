@@ -21,7 +21,6 @@ pub static TEXT: ServiceText = ServiceText {
         expiry: super::lease_expires,
     },
     election: None,
-    promotion: None,
     describe_in_doubt: None,
     manual_unlock: Some("Delete its key on every Redis server."),
     limits_caveat: None,

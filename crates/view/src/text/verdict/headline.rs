@@ -1,6 +1,6 @@
 //! The title of a verdict.
 
-use locksim_analysis::explanation::{Headline, NearMissReason};
+use locksim_analysis::explanation::{Explanation, Headline, LeaderCondition, Step, StepKind, Tone};
 use locksim_model::{ClientId, WorkloadKind};
 
 use super::VerdictWriter;
@@ -11,6 +11,29 @@ use crate::text::phrases::{
 };
 
 impl VerdictWriter<'_> {
+    /// Returns the headline of a run, in words that also convey its tone.
+    pub(super) fn title(&self, explanation: &Explanation) -> String {
+        use Headline::*;
+        let keeps_lock =
+            |step: &Step| matches!(step.kind, StepKind::LockKept(..)) && step.kind.is_luck();
+        let suffix = match (explanation.tone, &explanation.headline) {
+            (Some(Tone::Luck), NothingLost | DataSafe(_) | JobsDone | LeaderRemains(_)) => {
+                ", but only by luck"
+            }
+            (Some(Tone::Luck), _) if explanation.chain.steps.iter().any(keeps_lock) => {
+                ", and the lock survives only by luck"
+            }
+            (Some(Tone::Luck), _) if self.run.workload().is_scheduled() => {
+                ", and only luck prevents a duplicate"
+            }
+            (Some(Tone::Luck), _) => ", and only luck prevents a lost write",
+            (Some(Tone::Safe), LateWrite(_)) => ", but nobody else could have acquired it",
+            (Some(Tone::Safe), NoLeader(_) | NoProgress(_)) => ", but nothing is lost",
+            (Some(Tone::Safe | Tone::Failure) | None, _) => "",
+        };
+        [&self.headline(&explanation.headline), suffix, "."].concat()
+    }
+
     /// Returns a headline without its final period.
     pub(super) fn headline(&self, headline: &Headline) -> String {
         let workload = self.run.workload();
@@ -35,10 +58,7 @@ impl VerdictWriter<'_> {
                 format!("{} an email without the lock", clients_do(clients, "send"))
             }
             Headline::LateWrite(clients) => format!("{} late", clients_do(clients, "write")),
-            Headline::NearMiss(NearMissReason::LockDelay) => {
-                "Nothing is lost, thanks to the lock-delay".into()
-            }
-            Headline::NearMiss(_) => "Nothing is lost, but only by luck".into(),
+            Headline::SavedByLockDelay => "Nothing is lost, thanks to the lock-delay".into(),
             Headline::Stuck(clients) => match workload {
                 WorkloadKind::Cron => "The job never runs again".into(),
                 WorkloadKind::Leader => "No leader can make progress".into(),
@@ -48,11 +68,27 @@ impl VerdictWriter<'_> {
             Headline::JobsBlocked(time) => {
                 format!("No other job starts for {}", format_approx(*time))
             }
+            Headline::JobMissed(job) => format!(
+                "Job {job}’s email {}",
+                if self
+                    .run
+                    .attempts()
+                    .any(|attempt| attempt.period == Some(*job) && attempt.write_sent_at.is_some())
+                {
+                    "never arrives"
+                } else {
+                    "is never sent"
+                }
+            ),
             Headline::JobsMissed(time) => {
                 format!("The job does not run for {}", format_duration(*time))
             }
-            Headline::Stepdown { clients, were_healthy } => {
-                let when = if *were_healthy { "while healthy" } else { "before losing the lock" };
+            Headline::Stepdown { clients, condition } => {
+                let when = match condition {
+                    LeaderCondition::Healthy => "while healthy",
+                    LeaderCondition::Partitioned => "because of a partition",
+                    LeaderCondition::Stalled => "before losing the lock",
+                };
                 format!("{} down {when}", clients_do(clients, "step"))
             }
             Headline::NoLeader(time) => format!("No leader for {}", format_approx(*time)),

@@ -2,18 +2,22 @@
 //! returns text that still needs its initial capital and its final period.
 
 use locksim_analysis::explanation::{
-    Disruption, ExpiryCause, LockEnd, ObservedFault, Progress, Protection,
+    Disruption, ExpiryCause, ExpiryTimer, Leeway, LockEnd, Progress, Protection,
 };
 use locksim_analysis::run::NEVER;
-use locksim_model::protocol::{Protocol, RecordRules};
+use locksim_model::causes::ObservedFault;
+use locksim_model::protocol::RenewalRetry;
 use locksim_model::{ClientId, Extent, FaultKind, Target};
 
-use super::VerdictWriter;
-use crate::text::faults::{fault_clause, message_name};
+use super::{VerdictWriter, sentence};
+use crate::text::faults::{fault_clause, fault_noun, message_name};
 use crate::text::names::{format_thousands, nowrap_duration, server_name};
 use crate::text::phrases::{format_approx, format_duration, spell_number};
 use crate::text::precision::format_exact;
 use crate::text::services::{ReleaseText, clock_clause, release_text};
+
+/// The usual link between a cause and its effect.
+const SO: &str = ", so";
 
 impl VerdictWriter<'_> {
     /// Describes a fault as it turned out, which is more specific than how it was configured.
@@ -38,6 +42,15 @@ impl VerdictWriter<'_> {
             ),
             (FaultKind::ClockJump, Target::Server(_), None) => {
                 format!("the wall clock on {} jumps ahead by {amount}", self.server(observed))
+            }
+            (FaultKind::Outage, ..)
+                if !self.setup.profile().persists_locks() && span.to != NEVER =>
+            {
+                format!(
+                    "{} is unresponsive for {}",
+                    self.service.backend,
+                    format_duration(span.duration())
+                )
             }
             (FaultKind::ReleaseFailure, Target::Client(client), _) => {
                 format!("{client}’s release fails")
@@ -69,10 +82,6 @@ impl VerdictWriter<'_> {
         }
     }
 
-    fn has_grace_period(&self) -> bool {
-        matches!(self.setup.profile().protocol, Protocol::Sessions(rules) if !rules.grace_period.is_zero())
-    }
-
     fn lease(&self) -> String {
         format_duration(self.setup.granted_lease())
     }
@@ -90,6 +99,7 @@ impl VerdictWriter<'_> {
             Progress::Requested => format!("{holder} requests the lock, then"),
             Progress::Acquired => format!("{holder} acquires the lock, then"),
             Progress::Working | Progress::Checked => format!("{holder} {start}, then"),
+            Progress::Started => holder.to_string(),
             Progress::Wrote => format!("{holder} {write}, then"),
         }
     }
@@ -103,6 +113,7 @@ impl VerdictWriter<'_> {
                 self.fault_of_holder(holder, &fault, progress, stops_renewals)
                     + &left.unwrap_or_default()
             }
+            Disruption::None(job) => format!("{holder} acquires the lock and starts job {job}"),
             Disruption::LongWork(work) if self.run.workload().is_scheduled() => {
                 format!("{holder} acquires the lock for a job that takes {}", format_duration(work))
             }
@@ -135,6 +146,7 @@ impl VerdictWriter<'_> {
         let duration = nowrap_duration(&format_exact(observed.span.duration()));
         let renewal = |text: &str| if stops_renewals { text.to_string() } else { String::new() };
         let has_lease = self.setup.profile().has_lease();
+        let owes_email = self.run.workload().is_scheduled() && progress != Progress::Wrote;
         let is_own = observed.fault.target.client() == Some(holder);
         match observed.fault.kind {
             FaultKind::Pause if progress == Progress::Checked => {
@@ -150,10 +162,14 @@ impl VerdictWriter<'_> {
             FaultKind::Pause => {
                 format!("{subject} pauses for {duration}{}", renewal(" and cannot renew its lease"))
             }
-            FaultKind::Crash
-                if self.run.workload().is_scheduled() && progress != Progress::Wrote =>
-            {
+            FaultKind::Crash if owes_email => {
                 format!("{subject} crashes before it has sent the email")
+            }
+            FaultKind::Shutdown if owes_email => {
+                format!("{subject} is shut down before it has sent the email")
+            }
+            FaultKind::Hang if owes_email && observed.span.to == NEVER => {
+                format!("{subject} hangs forever before it has sent the email")
             }
             FaultKind::Crash
                 if progress == Progress::Working && !self.run.workload().is_leader() =>
@@ -166,14 +182,17 @@ impl VerdictWriter<'_> {
             FaultKind::Partition
                 if stops_renewals
                     && (self.run.workload().is_leader()
-                        || matches!(progress, Progress::Acquired | Progress::Working)) =>
+                        || matches!(
+                            progress,
+                            Progress::Acquired | Progress::Working | Progress::Started
+                        )) =>
             {
                 format!("{fault}. It keeps working, but cannot renew its lease")
             }
             FaultKind::Delay if observed.fault.target.writer().is_some() => format!(
                 "{holder} {}sends its {}, which the network delays by {}",
                 renewal("stops renewing when it "),
-                if self.run.workload().is_scheduled() { "email" } else { "write" },
+                self.write_noun(),
                 format_duration(observed.fault.duration())
             ),
             FaultKind::SplitBrain
@@ -205,9 +224,7 @@ impl VerdictWriter<'_> {
         let (mechanisms, backend) = (&self.service.mechanisms, self.service.backend);
         let (clock, lease) = (clock_clause(self.setup), self.lease());
         match end {
-            LockEnd::Expired { cause, on_all_servers } => {
-                self.expiry(holder, cause, on_all_servers)
-            }
+            LockEnd::Expired { cause, timer } => self.expiry(holder, cause, timer),
             LockEnd::ServerClock => format!("{clock}, so {holder}’s {lease} lease expires early"),
             LockEnd::RivalClock(rival) => {
                 format!("{clock}, so to {rival}, {holder}’s {lease} lease has already expired")
@@ -217,8 +234,9 @@ impl VerdictWriter<'_> {
                 format_duration(self.setup.workload.min_hold())
             ),
             LockEnd::KeyLost(observed) if observed.fault.kind == FaultKind::Restart => format!(
-                "{} crashes and has not persisted {holder}’s key, so {holder} loses its majority",
-                self.server(&observed)
+                "{} crashes and {} {holder}’s key, so {holder} loses its majority",
+                self.server(&observed),
+                if observed.span.to == NEVER { "loses" } else { "restarts empty, without" }
             ),
             LockEnd::KeyLost(observed) => {
                 format!("{}, so {holder}’s key expires there early", self.observed_fault(&observed))
@@ -271,7 +289,9 @@ impl VerdictWriter<'_> {
             LockEnd::ReleasedEarly => {
                 format!("{holder} releases the lock before its write is committed")
             }
-            LockEnd::ReleasedAtShutdown if self.setup.profile().expires() => {
+            LockEnd::ReleasedAtShutdown
+                if self.setup.profile().expires() && !self.run.workload().is_scheduled() =>
+            {
                 format!(
                     "{holder} releases the lock as it exits, so nobody has to wait for its lease to expire"
                 )
@@ -280,91 +300,113 @@ impl VerdictWriter<'_> {
         }
     }
 
-    fn expiry(&self, holder: ClientId, cause: ExpiryCause, on_all_servers: bool) -> String {
-        let mut expires = (self.service.mechanisms.expiry)(self.setup.granted_lease());
-        if on_all_servers {
+    fn expiry(&self, holder: ClientId, cause: ExpiryCause, timer: ExpiryTimer) -> String {
+        let (service, lease, write) = (self.service.name, self.lease(), self.write_noun());
+        let mut expires = match timer.waiter {
+            Some(waiter) => {
+                format!("{waiter} sees the Lease unchanged for {lease}")
+            }
+            None => (self.service.mechanisms.expiry)(self.setup.granted_lease()),
+        };
+        if timer.on_all_servers {
             expires += &format!(" on all {} servers", spell_number(self.setup.servers().into()));
         }
-        let judge = if self.setup.profile().is_timed_by_waiters() {
-            "the waiting client"
-        } else {
-            self.service.name
-        };
-        match cause {
+        let restart = timer.restarted_by.map(fault_noun).map(|fault| match timer.waiter {
+ Some(waiter) => format!("{waiter} sees the last renewal only after the {fault}, and counts {lease} from then"),
+ None => format!("{service} restarts every lease after the {fault}, so the lock stays held until {expires}"), });
+        let is_silent = matches!(
+            cause,
+            ExpiryCause::Dead | ExpiryCause::Silenced(FaultKind::Pause | FaultKind::Partition)
+        );
+        let (reason, link) = match cause {
+            _ if let (true, Some(waiter), None) = (is_silent, timer.waiter, &restart) => {
+                return format!(
+                    "no server expires a Lease, but {waiter} sees it unchanged for {lease}, and may then take it over"
+                );
+            }
             ExpiryCause::Silenced(FaultKind::Pause) => {
-                format!("{judge} cannot tell a paused client from a dead one, so {expires}")
+                (format!("{service} cannot tell a paused client from a dead one"), SO)
             }
             ExpiryCause::Silenced(FaultKind::Partition) => {
-                format!("{judge} cannot tell a partitioned client from a dead one, so {expires}")
+                (format!("{service} cannot tell a partitioned client from a dead one"), SO)
             }
             ExpiryCause::Silenced(FaultKind::SplitBrain) => {
-                format!("{holder}’s renewals do not reach the new primary, so {expires}")
+                (format!("{holder}’s renewals do not reach the new primary"), SO)
             }
-            ExpiryCause::Silenced(_) | ExpiryCause::RenewalsFailed => {
-                format!("no renewal from {holder} succeeds in time, so {expires}")
+            ExpiryCause::Silenced(kind) if timer.is_in_outage => {
+                (format!("the lease keeps counting down during the {}", fault_noun(kind)), SO)
             }
-            ExpiryCause::Remainder(kind, left) => format!(
-                "only {} of the lease is left when the {} begins, so {expires}",
-                format_duration(left),
-                fault_noun(kind)
+            ExpiryCause::Silenced(_) => (format!("no renewal from {holder} succeeds in time"), SO),
+            ExpiryCause::Remainder(kind, left) => (
+                format!(
+                    "only {} of the lease is left when the {} begins",
+                    format_duration(left),
+                    fault_noun(kind)
+                ),
+                SO,
             ),
+            ExpiryCause::NoRetry(_)
+                if self.setup.client_rules.keys().renewal_retry == RenewalRetry::Never =>
+            {
+                (format!("{holder}’s library never retries a failed renewal"), SO)
+            }
+            ExpiryCause::NoRetry(kind) => (
+                format!(
+                    "after the {}, {holder}’s library does not renew in time",
+                    fault_noun(kind)
+                ),
+                SO,
+            ),
+            ExpiryCause::SlowRenewal => {
+                (format!("{holder}’s next renewal would come too late"), SO)
+            }
             ExpiryCause::NotRenewed => {
-                format!("nothing renews the lock, and {holder} is not done when {expires}")
+                (format!("nothing renews the lock, and {holder} is not done"), " when")
             }
-            ExpiryCause::FaultPlusWork { kind, rest, could_renew } => format!(
-                "the {} plus {} of work and messages outlasts the {} lease{}",
-                fault_noun(kind),
-                format_duration(rest),
-                self.lease(),
-                if could_renew { ", which nothing renews" } else { "" }
-            ),
+            ExpiryCause::FaultPlusWork { kind, rest, could_renew } => {
+                let renewal = if could_renew { ", which nothing renews" } else { "" };
+                return format!(
+                    "the {} plus {} of work and messages outlasts the {lease} lease{renewal}",
+                    fault_noun(kind),
+                    format_duration(rest)
+                );
+            }
             ExpiryCause::WriteInFlight => {
-                format!("nothing renews the lock while the write is in flight, so {expires}")
+                (format!("nothing renews the lock while the {write} is in flight"), SO)
             }
-            ExpiryCause::Dead => {
-                format!(
-                    "{judge} cannot tell a dead client from a slow one, and waits until {expires}"
-                )
-            }
+            ExpiryCause::Dead => (
+                format!("{service} cannot tell a dead client from a slow one"),
+                ", and waits until",
+            ),
             ExpiryCause::NotReleased => {
-                format!("{holder} does not release the lock, so it stays held until {expires}")
+                (format!("{holder} does not release the lock"), ", so it stays held until")
             }
-            ExpiryCause::ReleaseLost { has_written: true } => format!(
-                "{holder} writes in time, but its release is lost, so the lock stays held until {expires}"
+            ExpiryCause::ReleaseLost if timer.is_in_outage => (
+                format!("{holder}’s release never gets through"),
+                ", but that delays nobody: during the outage,",
             ),
-            ExpiryCause::MinimumHold => format!(
-                "{holder} defers its release for a minimum hold of {}, and before that {expires}",
-                format_duration(self.setup.workload.min_hold())
+            ExpiryCause::ReleaseLost => (
+                format!("{holder}’s release does not get through"),
+                ", so the lock stays held until",
             ),
-            ExpiryCause::ReleaseLost { has_written: false } => {
-                format!("no release arrives in time, so the lock stays held until {expires}")
+            ExpiryCause::SlowRelease => {
+                (format!("{holder} has stopped working, but its release has not arrived"), " when")
             }
-            ExpiryCause::DuringOutage => {
+            ExpiryCause::MinimumHold => (
                 format!(
-                    "{holder} cannot release the lock, but that delays nobody: during the outage, {expires}"
-                )
-            }
-            ExpiryCause::AfterOutage { keeps_lock } => {
-                let release = if keeps_lock {
-                    format!("{holder} does not release the lock. ")
-                } else {
-                    String::new()
-                };
-                let timer = if self.setup.profile().is_timed_by_waiters() {
-                    format!(
-                        "The waiting client sees the last renewal only after the outage, and counts {} from then",
-                        self.lease()
-                    )
-                } else {
-                    format!(
-                        "{judge} restarts every lease after the outage, so the lock stays held until {expires}"
-                    )
-                };
-                release + &timer
-            }
-            ExpiryCause::Unused => format!(
-                "{holder} does not learn in time that it has the lock, which blocks every client until {expires}"
+                    "{holder} defers its release for a minimum hold of {}",
+                    format_duration(self.setup.workload.min_hold())
+                ),
+                ", and before that",
             ),
+            ExpiryCause::Unused => (
+                format!("{holder} does not learn in time that it has the lock"),
+                ", which blocks every client until",
+            ),
+        };
+        match restart {
+            Some(restart) => format!("{reason}. {}", sentence(&restart)),
+            None => format!("{reason}{link} {expires}"),
         }
     }
 
@@ -372,20 +414,30 @@ impl VerdictWriter<'_> {
         let mechanism = self.protection(holder, protection);
         match protection {
             Protection::DoneInTime { .. } | Protection::MinimumHold => mechanism,
-            Protection::NotRevoked { covers_write: true, .. } => {
-                // Only a grace period is long enough to be more than a matter of timing.
-                let is_certain = self.has_grace_period() || self.run.trace.outcome.is_protected;
-                let writer = if is_certain {
-                    format!("Client {holder}")
-                } else {
-                    format!("By luck, {holder}")
+            Protection::NotRevoked { reason, covers_write } => {
+                let acts =
+                    match (covers_write, self.run.workload().is_scheduled()) {
+                        (true, _)
+                            if self.run.accepted_writes.iter().any(|write| {
+                                write.write.client == holder && write.sent.is_slow()
+                            }) =>
+                        {
+                            &format!("’s {} arrives", self.write_noun())
+                        }
+                        (true, true) => " sends the email",
+                        (true, false) => " writes",
+                        (false, _) => " carries on",
+                    };
+                let (luck, limit) = match reason {
+                    Leeway::GracePeriod => ("", "within that time"),
+                    _ if self.setup.profile().is_timed_by_waiters() => {
+                        (self.by_luck(), "before that happens")
+                    }
+                    Leeway::LateCheck | Leeway::LaterStart => {
+                        (self.by_luck(), "before the lock is revoked")
+                    }
                 };
-                let end = if self.setup.profile().is_timed_by_waiters() {
-                    "taken over"
-                } else {
-                    "revoked"
-                };
-                format!("{mechanism}. {writer} writes before the lock is {end}")
+                format!("{mechanism}. {}", sentence(&format!("{luck}{holder}{acts} {limit}")))
             }
             Protection::Consensus | Protection::Replicated => {
                 format!("{mechanism}, so it survives the failover")
@@ -409,14 +461,28 @@ impl VerdictWriter<'_> {
         let (mechanisms, backend) = (&self.service.mechanisms, self.service.backend);
         let (clock, lease) = (clock_clause(self.setup), self.lease());
         match protection {
-            Protection::LongerLease { kind, needs_renewal } => {
+            Protection::LongerLease { kind, renews } => {
                 let fault = fault_noun(kind);
-                if needs_renewal {
-                    format!("the {lease} lease outlasts the {fault}, and {holder} then renews it")
-                } else {
-                    format!("the {lease} lease outlasts both the {fault} and the work")
+                match (kind, renews) {
+                    (FaultKind::Pause, true) => format!(
+                        "the {lease} lease outlasts the pause, and {holder} renews it after it resumes"
+                    ),
+                    (_, true) => format!(
+                        "the {lease} lease outlasts the {fault}, and {holder} then renews it"
+                    ),
+                    (_, false) => {
+                        format!("the {lease} lease outlasts both the {fault} and the work")
+                    }
                 }
             }
+            Protection::RenewalDuring(kind) => format!(
+                "the {} does not stop {holder}’s library from renewing the lease in the background",
+                fault_noun(kind)
+            ),
+            Protection::Keepalive => format!(
+                "an advisory lock has no lease. {backend} notices a silent client only through TCP keepalive, which takes {}",
+                format_duration(self.setup.profile().keepalive())
+            ),
             Protection::Undisturbed => format!("nothing interrupts {holder}’s work"),
             Protection::DoneInTime { has_renewed } => {
                 let renewal = if has_renewed { ", which its library also renews" } else { "" };
@@ -425,8 +491,8 @@ impl VerdictWriter<'_> {
             Protection::Renewal => {
                 format!("{holder}’s library renews the {lease} lease in the background")
             }
-            Protection::NotRevoked { is_routine, .. } => {
-                match mechanisms.late_expiry.filter(|_| is_routine) {
+            Protection::NotRevoked { reason, .. } => {
+                match mechanisms.late_expiry.filter(|_| reason != Leeway::LaterStart) {
                     Some(delay) => format!("the {lease} lease expires, but {delay}"),
                     None => format!(
                         "the lease expires by {holder}’s clock, but {backend} has not ended it yet"
@@ -465,40 +531,9 @@ impl VerdictWriter<'_> {
 
     /// Returns how often a waiter asks for the lock, such as "every 2 s to 4.4 s".
     pub(super) fn polling_interval(&self) -> String {
-        let (min, max) = match self.setup.profile().protocol {
-            Protocol::Sessions(rules) => {
-                (rules.lock_delay_retry_interval, rules.lock_delay_retry_interval)
-            }
-            Protocol::Keys(rules) => (rules.polling.retry_delay, rules.polling.retry_delay * 5 / 4),
-            Protocol::Record(_) | Protocol::Connection(_) => {
-                let interval = self.setup.renewal_interval();
-                (interval, interval + RecordRules::max_jitter(interval))
-            }
-        };
+        let (min, max) = self.setup.polling_range().into_inner();
         let range =
             if min == max { String::new() } else { format!(" to {}", format_duration(max)) };
         format!("every {}{range}", format_duration(min))
-    }
-}
-
-/// Returns the noun for a fault that lasts for some time, as in "the lease outlasts the *pause*".
-fn fault_noun(kind: FaultKind) -> &'static str {
-    match kind {
-        FaultKind::Pause => "pause",
-        FaultKind::Hang => "hang",
-        FaultKind::Delay => "delay",
-        FaultKind::Partition | FaultKind::SplitBrain => "partition",
-        FaultKind::Failover => "failover",
-        FaultKind::Restart
-        | FaultKind::Outage
-        | FaultKind::RefusingOutage
-        | FaultKind::StateLossOutage => "outage",
-        FaultKind::Crash
-        | FaultKind::ClockJump
-        | FaultKind::ClockRollback
-        | FaultKind::MessageLoss
-        | FaultKind::Shutdown
-        | FaultKind::Revoke
-        | FaultKind::ReleaseFailure => "fault",
     }
 }

@@ -8,11 +8,12 @@ mod outcome;
 use std::fmt;
 
 use locksim_analysis::Run;
-use locksim_analysis::explanation::{Explanation, StepKind};
-use locksim_model::{Duration, FaultKind, JobTrigger, Setup};
+use locksim_analysis::explanation::{Explanation, StepKind, Tone};
+use locksim_model::{Duration, Setup};
 use serde::{Deserialize, Serialize};
 
-use super::library::{abort_override, child_process_caveat};
+use super::assumption::describe_assumption;
+use super::library::abort_override;
 use super::names::{nowrap_duration, nowrap_units, sentence_case};
 use super::phrases::threshold_below;
 use super::precision::format_exact;
@@ -25,12 +26,12 @@ pub struct Verdict {
     pub title: String,
     /// The causal chain that leads to the outcome, in the order of time. At most four steps.
     pub steps: Vec<VerdictStep>,
-    /// Other causes and violations, downtime and caveats, each as one or two sentences.
+    /// Other causes and violations, downtime and assumptions, each as a few sentences.
     pub notes: Vec<String>,
     /// The faults and settings that caused the outcome, written as they would be in a URL.
     pub causes: Vec<String>,
-    /// Whether the run failed: a write was lost, an email was duplicated, or work was not done.
-    pub is_failure: bool,
+    /// The tone of the title, or `None` if it is neutral, as for an unknown outcome.
+    pub tone: Option<Tone>,
 }
 
 /// One step of the explanation of a run.
@@ -56,52 +57,40 @@ impl Verdict {
     }
 }
 
-/// Formats the verdict as plain text: the title, the numbered steps and the notes, one per line.
+/// Formats the verdict as plain text: the title with its tone, the numbered steps and the notes, one per
+/// line.
 impl fmt::Display for Verdict {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        writeln!(out, "{}", self.title)?;
+        match self.tone {
+            Some(tone) => writeln!(out, "{} [{}]", self.title, tone.name())?,
+            None => writeln!(out, "{}", self.title)?,
+        }
         self.lines().try_for_each(|line| writeln!(out, "  {line}"))
     }
 }
 
 /// Puts the explanation of a run into words.
 pub fn verdict(run: &Run, explanation: &Explanation) -> Verdict {
-    let Explanation { diagnosis, headline, chain, notes } = explanation;
+    let Explanation { diagnosis, tone, chain, notes, assumptions, .. } = explanation;
     let setup = run.setup();
     let writer = VerdictWriter { run, setup, service: service_text(setup.service.kind()) };
     let steps = chain.steps.iter().map(|step| VerdictStep {
         text: nowrap_units(&writer.step(&step.kind)),
         event: step.event,
     });
-    let has_halted_holder = run.attempts().any(|attempt| {
-        attempt.acquired_at.is_some()
-            && (attempt.crashed_at.is_some() || !attempt.pauses.is_empty())
-    });
-    // A single update runs in the client's own process, so only jobs and leaders have children.
-    let caveat =
-        child_process_caveat(run.params()).filter(|_| has_halted_holder && run.is_recurring());
-    let notes = notes.iter().map(|note| nowrap_units(&writer.note(note)));
+    let notes = notes
+        .iter()
+        .map(|note| writer.note(note))
+        .chain(abort_override(run))
+        .chain(assumptions.iter().copied().map(describe_assumption));
     let causes = diagnosis.causes().into_iter().map(|cause| cause.to_query_text(&run.resolved));
     Verdict {
-        title: writer.headline(headline) + ".",
+        title: writer.title(explanation),
         steps: steps.collect(),
-        notes: notes
-            .chain(caveat.map(|caveat| format!("{caveat} That case is not simulated.")))
-            .chain(abort_override(run))
-            .chain(unshifted_timer(setup).map(String::from))
-            .collect(),
+        notes: notes.map(|note| nowrap_units(&note)).collect(),
         causes: causes.collect(),
-        is_failure: diagnosis.class.is_violation(),
+        tone: *tone,
     }
-}
-
-/// Returns the caveat for a client's clock jump, which in reality would move its cron timer too.
-fn unshifted_timer(setup: &Setup) -> Option<&'static str> {
-    let has_jump = (setup.faults.iter())
-        .any(|fault| fault.kind == FaultKind::ClockJump && fault.target.client().is_some());
-    (has_jump && setup.workload.trigger() == Some(JobTrigger::Cron)).then_some(
-        "A real clock jump also shifts the cron timer, which is not simulated. Scheduler skew shows that effect.",
-    )
 }
 
 /// Returns the verdict for the client view, which shows only what client A knows.
@@ -119,7 +108,7 @@ pub fn client_view_verdict(run: &Run) -> Verdict {
         steps: Vec::new(),
         notes: vec!["Client A sees only its own actions and the replies it receives.".into()],
         causes: Vec::new(),
-        is_failure: false,
+        tone: None,
     }
 }
 
@@ -144,6 +133,16 @@ struct VerdictWriter<'a> {
 }
 
 impl VerdictWriter<'_> {
+    /// Returns what a client sends to storage.
+    fn write_noun(&self) -> &'static str {
+        if self.run.workload().is_scheduled() { "email" } else { "write" }
+    }
+
+    /// Returns the words that mark a step as lucky, unless the storage check makes luck unnecessary.
+    fn by_luck(&self) -> &'static str {
+        if self.run.trace.outcome.is_protected { "" } else { "by luck, " }
+    }
+
     fn step(&self, kind: &StepKind) -> String {
         let clause = match *kind {
             StepKind::Fault(fault) => self.observed_fault(&fault),

@@ -80,7 +80,18 @@ impl VerdictWriter<'_> {
                 storage_check_predicate(self.setup.check.kind())
             ),
             Note::LuckyTiming if is_job => "this time, no email arrives twice".into(),
-            Note::LuckyTiming => "nothing is lost, but only by luck".into(),
+            Note::LuckyTiming => "this time, no writes collide".into(),
+            Note::UnguardedWrite(client) => format!(
+                "{client}’s {} arrives late, after its lease has ended, but happens to collide with no other",
+                self.write_noun()
+            ),
+            Note::SparedWaiter { writer, lateness, waiter } => format!(
+                "{writer} writes without the lock, {} after losing it. {waiter}’s write would be lost if {waiter} had kept trying",
+                format_approx(*lateness)
+            ),
+            Note::NeverResumes(client) => format!(
+                "that holds only because {client} never resumes. If it did, it would write its stale copy"
+            ),
             Note::LuckyPool => {
                 "this is luck: it depends on which connections the pool picks. Try another seed"
                     .into()
@@ -101,6 +112,9 @@ impl VerdictWriter<'_> {
             }
             Note::Downtime { duration, faults, causes, is_partial } => {
                 self.downtime(*duration, faults, causes, *is_partial)
+            }
+            Note::LeadsAgain(leader) => {
+                format!("{leader} later leads again, because its session has survived")
             }
             Note::LeaderChanges(leader) => {
                 format!("at another time, {leader} takes over as leader")
@@ -199,6 +213,9 @@ fn stepdown_clause(effect: StepdownEffect) -> &'static str {
     match effect {
         StepdownEffect::Unnecessary => {
             "continuing would have been safe this time, but a leader cannot know that"
+        }
+        StepdownEffect::Partitioned => {
+            "a partitioned leader is right to step down, because it cannot tell whether another client has taken over"
         }
         StepdownEffect::TooLate => {
             "the leader steps down only after its lease has expired, too late to be safe"

@@ -6,7 +6,7 @@ use locksim_analysis::explanation::{
     TakeoverDelay, TokenPair, WriterState,
 };
 use locksim_model::event::SkipReason;
-use locksim_model::{ClientId, Duration, StorageCheckKind};
+use locksim_model::{ClientId, Duration, FaultKind, StorageCheckKind, Time};
 
 use super::{VerdictWriter, sentence};
 use crate::text::names::join_with_and;
@@ -36,10 +36,13 @@ impl VerdictWriter<'_> {
                     (SkipReason::LockDenied, Some(Blocker::LockDelay)) => {
                         "the lock-delay is not over".into()
                     }
+                    (_, Some(Blocker::OwnRelease)) => {
+                        "it is still trying to release the lock of its previous job".into()
+                    }
                     (SkipReason::LockDenied, None) if profile.is_once_per_period() => {
                         "the lock records that the job has already run".into()
                     }
-                    (SkipReason::LockDenied, None) => "it cannot acquire the lock".into(),
+                    (SkipReason::LockDenied, _) => "it cannot acquire the lock".into(),
                     (SkipReason::ServiceUnavailable, _) => format!("it cannot reach {backend}"),
                     (SkipReason::Busy | SkipReason::FixedDelay, _) => {
                         "its previous job has not finished".into()
@@ -70,19 +73,23 @@ impl VerdictWriter<'_> {
                     }
                 }
             }
-            Rival::StopsPolling(holder) => {
+            Rival::StopsPolling(blocker) => {
                 let effort = match (profile.max_wait(), profile.max_attempts()) {
                     (None, Some(1)) => " after one attempt".into(),
                     (None, Some(attempts)) => format!(" after {attempts} attempts"),
                     (Some(wait), None) => format!(" after {}", format_duration(wait)),
                     _ => String::new(),
                 };
-                let state = holder.map(|holder| format!(", while {holder} still holds it"));
-                format!("{client} stops asking for the lock{effort}{}", state.unwrap_or_default())
+                let state = match blocker {
+                    Some(Blocker::Holder(holder)) => format!(", while {holder} still holds it"),
+                    Some(Blocker::Outage) => ", before the outage is over".into(),
+                    _ => String::new(),
+                };
+                format!("{client} stops asking for the lock{effort}{state}")
             }
             Rival::LosesSession { is_assumed: true } => {
                 format!(
-                    "{client} hears nothing from {backend}, so it assumes that its session is lost and stops waiting"
+                    "{client} hears nothing from {backend} for too long, so it assumes that its session is lost and stops waiting"
                 )
             }
             Rival::LosesSession { is_assumed: false } => {
@@ -182,7 +189,7 @@ impl VerdictWriter<'_> {
             }
             (Some(TakeoverDelay::Outage), None) => format!("once {backend} is back, {client}"),
             (Some(TakeoverDelay::Outage), Some(wait)) => {
-                format!("{client} waits {wait}, until {backend} is back. Then it")
+                format!("{client} can do nothing until {backend} is back. After waiting {wait}, it")
             }
             (Some(TakeoverDelay::BlockedRelease), None) => {
                 format!("once {backend} is back, the release gets through, and {client}")
@@ -223,6 +230,34 @@ impl VerdictWriter<'_> {
                 format!("{}. {check}", self.acts(client, writer, "sends the email too"))
             }
             Ending::HarmlessWrite(writer, reason) => self.harmless_write(client, writer, reason),
+            Ending::Completes(None) => {
+                format!("{client} sends the email while it holds the lock")
+            }
+            Ending::Completes(Some(fault)) => {
+                let in_time = if self.setup.profile().expires() {
+                    "before its lease expires"
+                } else {
+                    "while it holds the lock"
+                };
+                let success = match (is_job, fault) {
+                    (true, _) => format!(
+                        "{client} does not need {} to send the email, and sends it {in_time}",
+                        self.service.backend
+                    ),
+                    (false, FaultKind::Partition) => {
+                        format!("{client} can still reach storage, and writes {in_time}")
+                    }
+                    (false, _) => {
+                        format!("storage is still up, so {client} writes {in_time}")
+                    }
+                };
+                format!("{success}. Only its release is stuck")
+            }
+            Ending::Reacquires(at) => format!(
+                "{}no other client takes the lock, so {client}’s library acquires it again when it renews at {}, without telling {client}",
+                self.by_luck(),
+                format_duration(at.since(Time::ZERO))
+            ),
             Ending::KeepsWorking { was_paused, until } => {
                 let resumes = if was_paused { " resumes and" } else { "" };
                 let work = if is_job { "keeps running its job" } else { "keeps acting as leader" };
@@ -232,7 +267,13 @@ impl VerdictWriter<'_> {
                 format!("{client}{resumes} {work}{end}")
             }
             Ending::Abort { reason, has_lock } => {
-                let stops = if self.run.workload().is_leader() { "steps down" } else { "aborts" };
+                let stops = if self.run.workload().is_leader() {
+                    "steps down"
+                } else if is_job {
+                    "aborts its job"
+                } else {
+                    "aborts"
+                };
                 let holds = if has_lock
                     && ![StopReason::NoReply, StopReason::LocalExpiry].contains(&reason)
                 {
@@ -252,7 +293,7 @@ impl VerdictWriter<'_> {
 
     /// Says that `client` does `action`, such as "writes", and why it still does.
     fn acts(&self, client: ClientId, state: WriterState, action: &str) -> String {
-        let write = if self.run.workload().is_scheduled() { "email" } else { "write" };
+        let write = self.write_noun();
         match state {
             WriterState::Unaware | WriterState::Successor(_) => format!("{client} {action}"),
             WriterState::Resumed => format!("{client} resumes and {action}"),
@@ -275,11 +316,13 @@ impl VerdictWriter<'_> {
             format!("{victim}’s {data}")
         };
         let overwrites = format!("writes its stale copy over {lost}");
-        let check = match self.setup.check.kind() {
-            StorageCheckKind::Unchecked => "storage checks nothing",
-            _ => "storage’s check does not detect that",
+        // "Nothing" suggests that any check would do, but a token stops only an earlier holder.
+        let check = if tokens.is_some_and(|pair| pair.later < pair.earlier) {
+            "storage checks nothing".into()
+        } else {
+            format!("storage does not check that the file is unchanged since {client} read it")
         };
-        match (tokens, writer) {
+        match (tokens.filter(|_| self.setup.check.kind() == StorageCheckKind::Fencing), writer) {
             (Some(TokenPair { earlier, later }), _) if earlier < later => format!(
                 "storage has not seen {later} yet, so it accepts {victim}’s token {earlier}. Then {client} overwrites {lost}"
             ),
@@ -308,14 +351,24 @@ impl VerdictWriter<'_> {
             writer,
             if is_job { "sends the email without the lock" } else { "writes without the lock" },
         );
-        let luck = if self.run.trace.outcome.is_protected { "" } else { "by luck, " };
+        let luck = self.by_luck();
+        let write =
+            if writer == WriterState::Delayed { write + " without the lock" } else { write };
         match reason {
             NearMissReason::LockDelay => format!(
                 "{write}, but the {} lock-delay still keeps other clients out",
                 format_duration(self.setup.profile().lock_delay())
             ),
             NearMissReason::ServerDown => {
-                format!("{write}, but nobody else has acquired it, because a server is still down")
+                format!(
+                    "{write}, but {luck}nobody else has acquired it, because a server is still down"
+                )
+            }
+            NearMissReason::RestartDelay => format!(
+                "{write}, but nobody else can acquire it, because the server stays down for a whole lease"
+            ),
+            NearMissReason::AlreadySkipped(other) => {
+                format!("{write}, but {luck}{other} has already skipped this job")
             }
             NearMissReason::BeforeRead(reader) => {
                 format!("{write}, but {luck}{reader} has not read the file yet")
@@ -350,6 +403,7 @@ impl VerdictWriter<'_> {
             (StopReason::Notified, _) => {
                 format!("its next request to {backend} shows that the lock is lost")
             }
+            (StopReason::Errors, _) => format!("{backend} refuses its requests"),
             (StopReason::Disconnected, _) => format!("it is disconnected from {backend}"),
             (StopReason::NoReply, _) => "storage does not reply to its write".into(),
         }

@@ -1,6 +1,7 @@
 //! Tests of the lesson and of what its diagrams show.
 
 use locksim_analysis::Run;
+use locksim_analysis::explanation::Tone;
 use locksim_analysis::failure_map::{DataOutcome, FailureMap};
 use locksim_analysis::quiz::{Answer, QuizQuestion};
 use locksim_model::{ClientId, Duration, ServiceKind, Time};
@@ -164,7 +165,7 @@ fn examples_are_canonical_and_have_verdicts_that_their_text_describes() {
         "summary:",
         "map: B’s write is lost. B’s write is safe.",
         "leader: Client A steps down while healthy. Client A remains leader.",
-        "failover-time: No leader for 13.5 s.",
+        "failover-time: No leader for 13.5 s, but nothing is lost.",
     ];
     assert_eq!(LessonPosition::all().map(describe).collect::<Vec<_>>(), expected);
 }
@@ -347,7 +348,11 @@ fn remarks_about_other_runs_are_true() {
         ("service=redlock&scenario=clock-jump&storage=conditional", false),
         ("workload=cron&scenario=late&storage=fencing&lease=30&pause=2", true),
     ] {
-        assert_eq!(Scene::new(run_query(query).resolved).verdict.is_failure, is_failure, "{query}");
+        assert_eq!(
+            Scene::new(run_query(query).resolved).verdict.tone == Some(Tone::Failure),
+            is_failure,
+            "{query}"
+        );
     }
 }
 

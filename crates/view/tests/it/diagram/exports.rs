@@ -44,7 +44,7 @@ fn log_starts_with_settings_and_verdict() {
     let head = "https://your.host/locks/?storage=fencing\n\n\
                 Lock service: etcd\nScenario: A pauses\nStorage check: fencing tokens\n\
                 Lease: 5 s\nPause: 8 s\nClients: 2\n\n\
-                B’s write is safe.\n  1. Client A";
+                B’s write is safe. [safe]\n  1. Client A";
     assert!(log.starts_with(head), "{log}");
     assert!(log.ends_with(&log_text(&simulate("storage=fencing"))), "{log}");
 }

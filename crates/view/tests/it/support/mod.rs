@@ -39,3 +39,28 @@ pub fn lesson_queries() -> impl Iterator<Item = ResolvedQuery> {
         .flat_map(|activity| [activity.opening_query(), activity.conclusion().map(Example::query)])
         .flatten()
 }
+
+/// Asserts that `text` has each of `phrases`, in that order, and none of `wrong`.
+#[track_caller]
+pub fn assert_phrases(text: &str, phrases: &[&str], wrong: &[&str]) {
+    let text = text.replace('\u{a0}', " ");
+    let mut rest = text.as_str();
+    for phrase in phrases {
+        let (_, after) =
+            rest.split_once(phrase).unwrap_or_else(|| panic!("no “{phrase}” in {text}"));
+        rest = after;
+    }
+    for phrase in wrong {
+        assert!(!text.contains(phrase), "“{phrase}” in {text}");
+    }
+}
+
+/// Applies [`assert_phrases`] to the verdict on a run.
+#[track_caller]
+pub fn assert_explains(query: &str, phrases: &[&str], wrong: &[&str]) {
+    assert_phrases(
+        &verdict_of(&Run::of(&locksim_test_support::resolve_query(query))).to_string(),
+        phrases,
+        wrong,
+    );
+}

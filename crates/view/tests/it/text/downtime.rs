@@ -26,15 +26,20 @@ fn verdict_names_each_downtime_cause() {
         (
             "library=client-go&scenario=stop",
             &[
-                "No leader for 17.4 s.",
+                "No leader for 17.4 s, but nothing is lost.",
                 "does not release the lock",
-                "15 s lease expires",
+                "Lease unchanged for 15 s",
                 "polls only every 2 s to 4.4 s",
             ],
         ),
         (
             "service=consul&workload=leader&lease=15&scenario=custom&faults=crash:A:5",
-            &["No leader for 40 s.", "crashes", "30 s, twice the lease", "15 s lock-delay"],
+            &[
+                "No leader for 40 s, but nothing is lost.",
+                "crashes",
+                "30 s, twice the lease",
+                "15 s lock-delay",
+            ],
         ),
         (
             "library=shedlock&every=1m&work=1&lease=10m&hold=2m&scenario=normal",
@@ -52,7 +57,12 @@ fn verdict_names_each_downtime_cause() {
         ("hold=10&scenario=normal", &["minimum hold of 10 s", "B waits until A releases"]),
         (
             "workload=leader&scenario=custom&faults=crash:A:2,outage:service:3:60",
-            &["No leader for 67.1 s.", "crashes", "restarts every lease", "etcd is down for 60 s"],
+            &[
+                "No leader for 67.1 s, but nothing is lost.",
+                "crashes",
+                "restarts every lease",
+                "etcd is down for 60 s",
+            ],
         ),
     ] {
         let verdict = verdict_text(&run_query(query));
@@ -63,7 +73,10 @@ fn verdict_names_each_downtime_cause() {
 #[test]
 fn verdict_names_fault_behind_downtime_and_client_that_took_over() {
     for (query, expected) in [
-        ("leader&faults=hang:A:2:30,stop:A:50", "No progress for 30 s. A’s work hangs for 30 s"),
+        (
+            "leader&faults=hang:A:2:30,stop:A:50",
+            "No progress for 30 s, but nothing is lost. A’s work hangs for 30 s",
+        ),
         (
             "leader&service=postgres&clients=3&faults=stop:A:3,crash:B:60",
             "PostgreSQL frees it immediately. Client C takes over",
@@ -72,7 +85,7 @@ fn verdict_names_fault_behind_downtime_and_client_that_took_over() {
             "leader&retry-work=on&faults=pause:A:3:20,crash:B:60",
             "lease expires. Client A takes over",
         ),
-        ("leader&faults=stop:A:2,hang:B:20:30", "No progress for 30 s."),
+        ("leader&faults=stop:A:2,hang:B:20:30", "No progress for 30 s, but nothing is lost."),
         (
             "leader&service=kubernetes&lease=15&retry-work=on&faults=partition:A-service:3:40,stop:B:100",
             "because B is shut down",

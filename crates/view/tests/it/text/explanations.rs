@@ -9,22 +9,7 @@ use locksim_test_support::{any_setups, query_string, resolve_query, sample, swee
 use locksim_view::text::settings::describe_setting;
 use locksim_view::text::{run_summary, verdict};
 
-use crate::support::verdict_of;
-
-/// Asserts that the verdict on a run has each of `phrases`, in that order, and none of `wrong`.
-#[track_caller]
-fn assert_explains(query: &str, phrases: &[&str], wrong: &[&str]) {
-    let text = verdict_of(&Run::of(&resolve_query(query))).to_string().replace('\u{a0}', " ");
-    let mut rest = text.as_str();
-    for phrase in phrases {
-        let (_, after) =
-            rest.split_once(phrase).unwrap_or_else(|| panic!("no “{phrase}” in {text}"));
-        rest = after;
-    }
-    for phrase in wrong {
-        assert!(!text.contains(phrase), "“{phrase}” in {text}");
-    }
-}
+use crate::support::{assert_explains, verdict_of};
 
 #[test]
 fn etcd_survives_clock_jump_by_its_monotonic_clock() {
@@ -249,7 +234,7 @@ fn lost_message_is_not_attached_to_a_later_tenure() {
 
 #[test]
 fn lease_that_outlasts_the_pause_but_not_the_work_needs_a_renewal() {
-    assert_explains("pause=4.5", &["outlasts the pause, and A then renews it"], &[]);
+    assert_explains("pause=4.5", &["outlasts the pause, and A renews it after it resumes"], &[]);
 }
 
 #[test]
@@ -299,7 +284,7 @@ fn phrases_for(cause: Cause, run: &Run) -> Vec<String> {
             FaultKind::Failover | FaultKind::SplitBrain => {
                 &["fails over", "loses its leader", "loses its master"]
             }
-            FaultKind::Outage | FaultKind::StateLossOutage => &["is down"],
+            FaultKind::Outage | FaultKind::StateLossOutage => &["is down", "is unresponsive"],
             FaultKind::RefusingOutage => &["refuses requests"],
             FaultKind::Hang => &["hangs"],
             FaultKind::Shutdown => &["shut down"],
@@ -308,7 +293,9 @@ fn phrases_for(cause: Cause, run: &Run) -> Vec<String> {
         },
         Cause::Setting(key) => match key.name {
             name::WORK | name::CLIENT_A => &["works for", "takes", "of work", "checks its lease"],
-            name::LEASE => &["s lease", "min lease", "h lease", "the lease", "never expires"],
+            name::LEASE => {
+                &["s lease", "min lease", "h lease", "the lease", "never expires", "unchanged for"]
+            }
             name::RENEW => &["othing renews", "stops renewing", "keeps renewing", "library holds"],
             name::POOL => &["pooled connection"],
             name::RELEASE => &["without checking its owner"],
@@ -348,7 +335,12 @@ fn phrases_for_violation(property: Property) -> &'static [&'static str] {
             "No leader can make progress",
             "Nothing is written",
         ],
-        Property::MissedJob => &["does not run for", "No other job starts"],
+        Property::MissedJob => &[
+            "does not run for",
+            "No other job starts",
+            "email is never sent",
+            "email never arrives",
+        ],
         Property::Stepdown => &["step down", "steps down"],
         _ => &[],
     }
@@ -397,7 +389,7 @@ fn lost_write_says_who_overwrote_whom_and_why_storage_accepted_it() {
         let whom = if writer == victim { "its own".into() } else { format!("{victim}’s") };
         let why: &[&str] = match run.setup().check.kind() {
             StorageCheckKind::Fencing => &["has not seen", "tokens are equal"],
-            _ => &["storage checks nothing"],
+            _ => &["storage checks nothing", "does not check that the file is unchanged"],
         };
         assert!(
             ["over", "overwrites"].iter().any(|verb| text.contains(&format!("{verb} {whom} ")))

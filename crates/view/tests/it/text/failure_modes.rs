@@ -246,7 +246,7 @@ fn verdict_and_log_report_truncation() {
 fn verdict_explains_when_redlock_loses_keys_or_lacks_quorum() {
     assert_contains(
         "service=redlock&scenario=failover",
-        "Redis 3 crashes and has not persisted A’s key",
+        "Redis 3 crashes and restarts empty, without A’s key",
     );
     assert_contains(
         "service=redlock&scenario=custom&faults=partition:A-redis3:0,partition:A-redis4:0,partition:A-redis5:0",

@@ -37,7 +37,9 @@ fn log_has_one_line_per_step() {
         sample(any_setups()).take(sweep::input_count(200)).map(|params| Run::of(&params.resolve()))
     {
         let steps = annotate(&run).into_iter().filter(|event| event.is_step);
-        assert!(steps.map(|it| it.event).eq(step_log(&run).iter().map(|line| line.event_index)));
+        assert!(
+            steps.map(|it| it.event).eq(step_log(&run).iter().filter_map(|line| line.event_index))
+        );
     }
 }
 
@@ -91,7 +93,8 @@ proptest! {
         prop_assert!(lines.len() <= max_lines, "{} lines", lines.len());
         let numbers = lines.iter().map(|line| line.number as usize);
         prop_assert!(numbers.eq(1..=lines.len()));
-        prop_assert!(lines.is_sorted_by_key(|line| (line.at, line.event_index)));
+        prop_assert!(lines.is_sorted_by_key(|line| line.at));
+        prop_assert!(lines.iter().filter_map(|line| line.event_index).is_sorted());
         let verdict = verdict_text(&trace);
         for sentence in lines.iter().map(|line| &line.text).chain([&verdict]) {
             prop_assert!(sentence.ends_with('.') && !sentence.contains("  "), "{}", sentence);

@@ -107,8 +107,8 @@ fn every_step_of_menu_run_marks_log_line_of_same_time_or_kind() {
         for step in verdict_of(&run).steps {
             let line = line_of_event(&run, &lines, step.event).expect("the log has lines");
             let query = query_string(run.params());
-            let [marked, event] =
-                [line.event_index, step.event].map(|index| run.trace.events[index]);
+            let [marked, event] = [line.event_index.expect("the line has an event"), step.event]
+                .map(|index| run.trace.events[index]);
             let is_same_kind = discriminant(&marked.kind) == discriminant(&event.kind);
             assert!(marked.at == event.at || is_same_kind, "{query}: {} {}", step.text, line.text);
         }

@@ -1,5 +1,7 @@
 //! Tests of the text that describes a run.
 
+mod assumptions;
+mod causes;
 mod comparison;
 mod corner_cases;
 mod downtime;

@@ -121,7 +121,6 @@ fn log_describes_service_and_network_faults() {
             "service=redis&scenario=failover&token=incr",
             &[
                 "The Redis primary fails over to its replica with a replication lag of 0.1 s.",
-                "By default, Sentinel waits 30 s before it promotes a replica",
                 "A’s lock is lost. Client A is unaware of this.",
             ],
         ),

@@ -1,6 +1,7 @@
 //! Tests that the summary sentence mentions every setting that affects a run.
 
 use locksim_analysis::Run;
+use locksim_analysis::assumption::Assumption;
 use locksim_analysis::diagnosis::{Cause, diagnose, without_causes};
 use locksim_model::{ServiceKind, WorkloadKind};
 use locksim_params::library::LibraryId;
@@ -152,10 +153,17 @@ fn summary_shows_settings_implied_by_scenario() {
             let expected = match key.kind.print((key.get)(&custom)).as_str() {
                 _ if ["scenario", "faults"].contains(&key.name) => continue,
                 "same" => continue,
+                "checks" if !params.resolve().setup().profile().has_lease() => "checks its lock",
                 "checks" => "checks its lease",
                 "works" | "renews" if params.scenario == Scenario::Overrun => "A works for",
                 "works" | "renews" => "A works throughout",
-                "work" => "Renewals stop at write time.",
+                // The verdict names this assumption if it takes effect.
+                "work"
+                    if Assumption::of_scenario(&params.resolve())
+                        == Some(Assumption::RenewsUntilWrite) =>
+                {
+                    continue;
+                }
                 _ if key.name == "starts" && params.scenario != Scenario::SchedulerSkew => {
                     "Clients request the lock"
                 }

@@ -1,12 +1,12 @@
 //! Tests of the table that shows the outcome for each service and scenario.
 
+use locksim_analysis::assumption::Assumption;
 use locksim_analysis::table::{
-    Assumption, TableCheck, assumption, best_storage_check, cells, column_params, rows,
-    run_for_cell,
+    TableCheck, best_storage_check, cells, column_params, rows, run_for_cell,
 };
 use locksim_model::OutcomeClass::Protected;
-use locksim_model::{Duration, FaultKind, Outcome, OutcomeClass, ServiceKind, StorageCheckKind};
-use locksim_params::{Params, RenewalChoice, Resolved, Scenario};
+use locksim_model::{Outcome, OutcomeClass, ServiceKind, StorageCheckKind};
+use locksim_params::{Params, Scenario};
 use locksim_test_support::run;
 use locksim_view::text::outcome_label;
 use locksim_view::text::table::column_check;
@@ -50,23 +50,11 @@ fn every_footnote_is_used_and_its_assumption_decides_its_cells() {
     let mut used = Vec::new();
     for (service, scenario) in cells() {
         let cell = run_for_cell(&Params::default(), service, scenario, TableCheck::Unchecked);
-        let Some(assumption) = assumption(&cell) else { continue };
-        let mut without = *cell.to_custom().params();
-        match assumption {
-            Assumption::NoRenewal | Assumption::RenewsUntilWrite => {
-                without.renew = RenewalChoice::On
-            }
-            Assumption::IgnoresExpiry => without.abort_on_lease_loss = true,
-            Assumption::BareMajority => {
-                without.faults = without
-                    .faults
-                    .filter_map(|_, fault| (fault.kind != FaultKind::Partition).then_some(fault))
-            }
-            Assumption::LaggingReplica => without.lag = Duration::ZERO,
-        }
-        let loses = |run: Resolved| Outcome::of(run.setup()).class() == OutcomeClass::Corrupted;
+        let Some(assumption) = Assumption::of_scenario(&cell) else { continue };
+        let without = assumption.removed_from(&cell).expect("a scenario has an alternative");
+        let loses = |setup| Outcome::of(setup).class() == OutcomeClass::Corrupted;
         assert!(
-            loses(cell) && !loses(without.resolve()),
+            loses(cell.setup()) && !loses(&without),
             "{service:?}, {scenario:?}: {assumption:?}"
         );
         if !used.contains(&assumption) {

@@ -1,6 +1,7 @@
 //! Tests that the verdict claims only what happened in the run.
 
 use locksim_analysis::Run;
+use locksim_analysis::explanation::Tone;
 use locksim_model::event::LockEndReason;
 use locksim_model::trace::SpanKind;
 use locksim_model::{Event, EventKind, OutageMode, Outcome, OutcomeClass, RunEndReason};
@@ -211,13 +212,10 @@ fn partitioned_library_assumes_lock_is_lost_without_being_told() {
 }
 
 #[test]
-fn log_explains_why_renewals_stop_at_delayed_write() {
+fn log_says_that_renewals_stop_at_delayed_write() {
     let trace = run_query("service=zookeeper&scenario=delay&lease=40&pause=12&work=40");
     assert_eq!(trace.outcome.class(), OutcomeClass::Safe);
-    assert!(
-        log_text(&trace.analyzed())
-            .contains("It blocks until the reply arrives, so it stops renewing.")
-    );
+    assert!(log_text(&trace.analyzed()).contains("It stops its periodic renewals."));
 }
 
 #[test]
@@ -257,12 +255,14 @@ fn verdict_agrees_with_trace_table_and_json_export() {
         let has_lost_lock = !no_lock_is_lost(&trace)
             || outcome.late_accepted > 0
             || params.unlock != Params::default().unlock;
-        claim("by luck", (outcome.is_unsafe() || has_lost_lock) && !outcome.is_protected);
-        claim("only by luck", outcome.is_unsafe());
+        let has_lapsed = has_event(&trace, |kind| kind == EventKind::LocalLeaseExpired);
+        let is_exposed = outcome.is_unsafe() || has_lost_lock || has_lapsed;
+        claim("luck", is_exposed && !outcome.is_protected || trace.setup.profile().is_pooled());
         claim("protects the data", outcome.is_protected);
         claim("writes late", outcome.late_accepted > 0);
         claim("email is sent", outcome.duplicates > 0);
         claim("arrives once", outcome.duplicates + outcome.missed == 0 && outcome.accepted > 1);
+        claim("is never sent", outcome.missed > 0);
         claim("does not run", outcome.missed > 0);
         claim("down while healthy", outcome.stepdowns > 0);
         claim("still holds the lock, but steps down", outcome.stepdowns > 0);
@@ -273,11 +273,17 @@ fn verdict_agrees_with_trace_table_and_json_export() {
         claim("during the outage", had_outage);
         claim("remains leader", outcome.waits.len() == 1);
         claim(
-            "TCP keepalive",
-            has_event(&trace, |kind| {
-                matches!(kind, EventKind::LockEnded { reason: LockEndReason::Disconnected, .. })
-            }),
+            "only through TCP keepalive",
+            has_event(&trace, |kind| matches!(kind, EventKind::Partitioned { .. })),
         );
+        for phrase in ["TCP keepalive closes", "TCP keepalive takes"] {
+            claim(
+                phrase,
+                has_event(&trace, |kind| {
+                    matches!(kind, EventKind::LockEnded { reason: LockEndReason::Disconnected, .. })
+                }),
+            );
+        }
         claim(
             "lock-delay",
             has_event(&trace, |kind| matches!(kind, EventKind::LockDelayBegan { .. })),
@@ -369,9 +375,10 @@ fn assert_table_and_json_agree_with_verdict(run: locksim_params::Resolved) {
     assert_eq!(json["outcome"]["headline"], class.keyword());
     assert_eq!(
         json["verdict"],
-        serde_json::json!({ "title": page.title, "steps": page.steps, "notes": page.notes, "reason": page.reason(), "causes": page.causes })
+        serde_json::json!({ "title": page.title, "tone": page.tone, "steps": page.steps, "notes": page.notes, "reason": page.reason(), "causes": page.causes })
     );
-    assert_eq!(page.is_failure, class.is_violation());
+    let is_justified = page.title.contains("down because of a partition");
+    assert_eq!(page.tone == Some(Tone::Failure), class.is_violation() && !is_justified, "{page}");
 }
 
 #[test]
@@ -393,7 +400,7 @@ fn verdict_mentions_expired_lease_delayed_write_and_long_hold() {
         ),
         (
             "scenario=custom&faults=pause:A:work:1,delay:A-storage:write:9",
-            "delays by 9 s. A’s library renews",
+            "delays by 9 s. The delay does not stop A’s library from renewing",
         ),
         (
             "scenario=custom&library=shedlock&lease=30m&work=20m&every=60",
@@ -414,7 +421,7 @@ fn verdict_counts_faults_and_lost_writes_correctly() {
         ("scenario=custom&faults=pause:A:0.3:8,pause:A:write:8", "Another cause: A pauses for 8 s"),
         ("clients=3&work=4", "A’s write is lost."),
         ("clients=3&work=4", "B’s write is also overwritten, but a later write restores the data"),
-        ("library=client-go", "No progress for 8 s."),
+        ("library=client-go", "No progress for 8 s, but nothing is lost."),
         ("service=shedlock&scenario=clock-jump&db-time=on", "The wall clock on the database jumps"),
     ]);
 }

@@ -1,0 +1,95 @@
+//! What fails to happen in a run, and therefore has no event.
+
+use locksim_model::causes::FailedMessages;
+use locksim_model::event::{LockEndReason, MessageTopic, Period};
+use locksim_model::{EventKind, Route, Time};
+
+use crate::run::Run;
+use crate::sort::CompactSort as _;
+
+/// The number of streaks of missed jobs that the log reports, apart from the longest.
+const MAX_MISSED_STREAKS: usize = 2;
+
+/// Something that fails to happen, and its place in the log.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Omission {
+    /// The index of the event that follows it, or the number of events if none does.
+    pub next_event: usize,
+    /// When it becomes apparent.
+    pub at: Time,
+    /// What fails to happen.
+    pub kind: OmissionKind,
+}
+
+/// The kinds of [`Omission`].
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum OmissionKind {
+    /// Renewals or releases fail.
+    Messages(FailedMessages),
+    /// No email arrives for some jobs in a row.
+    Jobs {
+        /// The first missed job.
+        first: Period,
+        /// The last missed job, which may equal `first`.
+        last: Period,
+    },
+}
+
+/// Returns the failed renewals, failed releases and missed jobs of a run, in order. A fault is reported
+/// once for each client and topic.
+pub fn omissions(run: &Run) -> Vec<Omission> {
+    let mut streaks: Vec<FailedMessages> = Vec::new();
+    let key = |streak: &FailedMessages| (streak.fault, streak.header.client, streak.header.topic);
+    for streak in &run.trace.causes.failed_messages {
+        if streaks.iter().all(|other| key(other) != key(streak)) && is_news(run, streak) {
+            streaks.push(*streak);
+        }
+    }
+    let omission = |streak: FailedMessages| Omission {
+        next_event: streak.next_event,
+        at: streak.first,
+        kind: OmissionKind::Messages(streak),
+    };
+    let mut all: Vec<Omission> = streaks.into_iter().map(omission).collect();
+    let (events, longest) = (&run.trace.events, run.longest_missed_streak());
+    let missed = run.jobs.split(|job| !job.is_missed).filter(|jobs| !jobs.is_empty()).enumerate();
+    for (_, jobs) in missed.filter(|(index, jobs)| *index < MAX_MISSED_STREAKS || *jobs == longest)
+    {
+        let (first, last) = (jobs[0].period, jobs[jobs.len() - 1].period);
+        let next = run
+            .next_event(0, |event| event.kind == EventKind::PeriodBegan { period: first.next() });
+        let at = next.map_or(run.trace.end, |next| events[next].at);
+        all.push(Omission {
+            next_event: next.unwrap_or(events.len()),
+            at,
+            kind: OmissionKind::Jobs { first, last },
+        });
+    }
+    all.compact_sort_by_key(|omission| (omission.next_event, omission.at));
+    all
+}
+
+/// Returns whether a streak bears on a lock, and says more than the event of its fault does.
+fn is_news(run: &Run, streak: &FailedMessages) -> bool {
+    let header = streak.header;
+    let is_announced =
+        run.trace.causes[streak.fault].topic == Some(header.topic) && streak.first == streak.last;
+    let tenure = || {
+        let mut attempts = run.attempts();
+        run.tenures.get(
+            attempts
+                .find(|attempt| (attempt.id, attempt.number) == (header.client, header.attempt))?
+                .tenure?,
+        )
+    };
+    !is_announced
+        && match (header.topic, header.route) {
+            (MessageTopic::Renewal, _) => true,
+            (MessageTopic::Release, Route::ToService(server)) => tenure().is_some_and(|tenure| {
+                let is_expired = tenure.end_reason == Some(LockEndReason::Expired)
+                    && streak.first < tenure.span.to;
+                tenure.span.from <= streak.last && (server.is_none() || is_expired)
+            }),
+            _ => false,
+        }
+}

@@ -1,0 +1,271 @@
+//! What a run assumes, although neither its scenario's name nor its settings say so.
+
+use locksim_model::engine::StepBudget;
+use locksim_model::event::MessageTopic;
+use locksim_model::fact::MessageFate;
+use locksim_model::protocol::{ClientRules, RenewalRetry};
+use locksim_model::{
+    AbortPolicy, ClientId, Duration, EventKind, Fault, FaultKind, JobTrigger, Outcome,
+    RenewalPolicy, ServiceKind, Setup,
+};
+use locksim_params::library::LibraryId;
+use locksim_params::{Params, RenewalChoice, Resolved, Scenario, schema};
+
+use crate::run::{ClientAttempt, Run};
+
+/// A choice of a scenario or of the model that can decide an outcome, or that departs from the real
+/// service or library.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Assumption {
+    /// Client A works for longer than its lease, and nothing renews the lease.
+    NoRenewal,
+    /// Client A stops renewing when it sends its write.
+    RenewsUntilWrite,
+    /// Client A keeps working after its lease has expired by its own clock.
+    IgnoresExpiry,
+    /// Client A reaches only a bare majority of the servers.
+    BareMajority,
+    /// A replica takes over before it has received the lock.
+    LaggingReplica,
+    /// A Redis replica is promoted without Sentinel's delay.
+    ImmediatePromotion,
+    /// A server that would lose its locks in a restart keeps them during an outage.
+    NoRestart,
+    /// Consul waits for the whole grace period, which it does not guarantee.
+    FullGracePeriod,
+    /// The application retries, because ShedLock never waits for a lock.
+    OwnRetryLoop,
+    /// The application calls Consul's `Lock()` again after an error.
+    RetriesAfterError,
+    /// The application stops its leader, because the library reports no lost lock.
+    OwnLeaseTimer,
+    /// Nothing stops a leader, because the library reports no lost lock.
+    NoLeaseTimer,
+    /// After a pause, the library takes this long to send an overdue renewal.
+    SlowRenewalAfterPause(Duration),
+    /// After a pause, the library takes this long to report that the lock may be lost.
+    SlowNotification(Duration),
+    /// The library takes as long as it can to retry a failed renewal.
+    SlowRenewalRetry,
+    /// The library stops retrying a renewal this long before its deadline.
+    EarlyDeadline(Duration),
+    /// Clients wait for a reply that takes longer than their request timeout, which is this.
+    StretchedTimeout(Duration),
+    /// A fault of `consul lock` also stops the command that it runs.
+    CommandStops,
+    /// A fault of Patroni also stops its PostgreSQL.
+    DatabaseStops,
+    /// A client's clock jump does not move its cron timer.
+    UnshiftedTimer,
+}
+
+impl Assumption {
+    /// Returns the assumption that the scenario of a run makes, if any.
+    pub fn of_scenario(run: &Resolved) -> Option<Assumption> {
+        let (params, setup) = (run.params(), run.setup());
+        match params.scenario {
+            Scenario::ClockJump | Scenario::Failover if setup.faults.iter().any(hides_server) => {
+                Some(Assumption::BareMajority)
+            }
+            Scenario::Failover if (schema::LAG.is_relevant)(params) => {
+                Some(Assumption::LaggingReplica)
+            }
+            _ if !setup.profile().expires() => None,
+            Scenario::Delay if setup.clients[ClientId::A].renewal == RenewalPolicy::UntilWrite => {
+                Some(Assumption::RenewsUntilWrite)
+            }
+            Scenario::Partition
+                if !setup.has_unaware_leaders()
+                    && setup.abort_policy(ClientId::A) == AbortPolicy::Never =>
+            {
+                Some(Assumption::IgnoresExpiry)
+            }
+            Scenario::Overrun if !setup.has_renewals() => Some(Assumption::NoRenewal),
+            _ => None,
+        }
+    }
+
+    /// Returns the assumptions that take effect in a run, and either decide its outcome or depart from
+    /// the real service or library. The result is invalid if the reruns exhaust `budget`.
+    pub fn of_run(run: &Run, budget: &StepBudget) -> Vec<Assumption> {
+        use Assumption::*;
+        let (setup, rules) = (run.setup(), run.setup().client_rules);
+        let of_model = [
+            ImmediatePromotion,
+            NoRestart,
+            FullGracePeriod,
+            OwnRetryLoop,
+            RetriesAfterError,
+            NoLeaseTimer,
+            OwnLeaseTimer,
+            SlowRenewalAfterPause(rules.keys().resume_delay),
+            SlowNotification(rules.sessions().notification_delay),
+            EarlyDeadline(rules.sessions().deadline_margin),
+            SlowRenewalRetry,
+            CommandStops,
+            DatabaseStops,
+            UnshiftedTimer,
+        ];
+        let mut all = Vec::from_iter(Assumption::of_scenario(&run.resolved));
+        all.extend(setup.exceeded_request_timeout().map(StretchedTimeout));
+        all.extend(of_model);
+        let decides = |other: Setup| {
+            other != *setup
+                && Outcome::with_budget(&other, budget).class() != run.trace.outcome.class()
+        };
+        all.retain(|&assumption| {
+            assumption.takes_effect(run)
+                && (assumption == RenewsUntilWrite
+                    || assumption.removed_from(&run.resolved).is_none_or(decides))
+        });
+        all
+    }
+
+    /// Returns the setup of a run without this assumption, or `None` if the model has no alternative
+    /// to it.
+    pub fn removed_from(self, run: &Resolved) -> Option<Setup> {
+        use Assumption::*;
+        let edit = |change: fn(&mut Params)| Some(*run.to_custom().edit(change).setup());
+        let mut setup = *run.setup();
+        match (self, &mut setup.client_rules) {
+            (NoRenewal | RenewsUntilWrite, _) => {
+                return edit(|params| params.renew = RenewalChoice::On);
+            }
+            (IgnoresExpiry, _) => return edit(|params| params.abort_on_lease_loss = true),
+            (LaggingReplica, _) => return edit(|params| params.lag = Duration::ZERO),
+            (BareMajority, _) => {
+                setup.faults =
+                    setup.faults.filter_map(|_, fault| (!hides_server(&fault)).then_some(fault))
+            }
+            (SlowRenewalAfterPause(_), ClientRules::Keys(rules)) => {
+                rules.resume_delay = Duration::ZERO
+            }
+            (SlowRenewalRetry, ClientRules::Keys(rules))
+                if matches!(rules.renewal_retry, RenewalRetry::NextInterval(_)) =>
+            {
+                rules.renewal_retry = RenewalRetry::OnTimeout
+            }
+            (SlowNotification(_), ClientRules::Sessions(rules)) => {
+                rules.notification_delay = Duration::ZERO
+            }
+            (SlowRenewalAfterPause(_) | SlowRenewalRetry | SlowNotification(_), _) => {}
+            (
+                ImmediatePromotion | NoRestart | FullGracePeriod | OwnRetryLoop | RetriesAfterError
+                | OwnLeaseTimer | NoLeaseTimer | StretchedTimeout(_) | EarlyDeadline(_)
+                | CommandStops | DatabaseStops | UnshiftedTimer,
+                _,
+            ) => return None,
+        }
+        Some(setup)
+    }
+
+    fn takes_effect(self, run: &Run) -> bool {
+        use Assumption::*;
+        use FaultKind::{
+            ClockJump, Crash, Failover, Outage, Pause, RefusingOutage, SplitBrain, StateLossOutage,
+        };
+        let (setup, causes) = (run.setup(), &run.trace.causes);
+        let (service, waits) = (setup.service.kind(), !run.workload().is_scheduled());
+        let faults = |kinds: &'static [FaultKind]| {
+            causes.faults.iter().filter(move |observed| kinds.contains(&observed.fault.kind))
+        };
+        let hits_holder = |kinds| {
+            faults(kinds).any(|observed| {
+                run.tenures.iter().any(|tenure| {
+                    tenure.event < observed.event
+                        && tenure.end.is_none_or(|end| observed.event < end.event)
+                        && (observed.fault.kind == SplitBrain
+                            || observed
+                                .fault
+                                .target
+                                .client()
+                                .is_none_or(|client| client == tenure.client))
+                })
+            })
+        };
+        let mut renewals = causes
+            .failed_messages
+            .iter()
+            .filter(|streak| streak.header.topic == MessageTopic::Renewal);
+        // A single update runs in the client's own process, so only jobs and leaders have children.
+        let halts_parent = || run.is_recurring() && hits_holder(&[Crash, Pause]);
+        match self {
+            NoRenewal | IgnoresExpiry => run.first_attempt(ClientId::A).lease_expired_at.is_some(),
+            BareMajority | LaggingReplica | StretchedTimeout(_) => true,
+            RenewsUntilWrite => {
+                let holder = run.first_attempt(ClientId::A);
+                let renewals = holder
+                    .write_sent_at
+                    .map(|sent| holder.renewals.iter().filter(|at| sent < **at).count());
+                renewals.is_some_and(|count| count == 0 || holder.lease_expired_at.is_some())
+            }
+            ImmediatePromotion => {
+                service == ServiceKind::Redis && hits_holder(&[Failover, SplitBrain])
+            }
+            NoRestart => {
+                !setup.profile().persists_locks() && hits_holder(&[Outage, RefusingOutage])
+            }
+            FullGracePeriod => {
+                setup.profile().has_grace_period()
+                    && run.attempts().any(|attempt| outlives_lease(run, attempt))
+            }
+            EarlyDeadline(margin) => !margin.is_zero() && !causes.abandoned_renewals.is_empty(),
+            OwnRetryLoop => {
+                service == ServiceKind::ShedLock
+                    && run
+                        .trace
+                        .events
+                        .iter()
+                        .any(|event| matches!(event.kind, EventKind::AcquireFailed { .. }))
+            }
+            RetriesAfterError => {
+                service == ServiceKind::Consul
+                    && waits
+                    && faults(&[RefusingOutage, StateLossOutage]).any(|outage| {
+                        let waits_in = |attempt: &ClientAttempt| {
+                            attempt.requested_at.is_some_and(|from| {
+                                outage.overlaps(
+                                    from,
+                                    attempt.acquired_at.unwrap_or(attempt.finished_at),
+                                )
+                            })
+                        };
+                        run.attempts().any(waits_in)
+                    })
+            }
+            OwnLeaseTimer => {
+                run.workload().is_leader()
+                    && run.params().needs_own_lease_timer()
+                    && run
+                        .attempts()
+                        .any(|attempt| attempt.acquired_at.and(attempt.aborted).is_some())
+            }
+            NoLeaseTimer => {
+                setup.has_unaware_leaders()
+                    && run.attempts().any(ClientAttempt::continues_without_lock)
+            }
+            SlowRenewalAfterPause(_) => renewals.any(|streak| streak.fate == MessageFate::Unsent),
+            SlowRenewalRetry => renewals.any(|streak| streak.fate != MessageFate::Unsent),
+            SlowNotification(_) => hits_holder(&[Pause]),
+            CommandStops => service == ServiceKind::Consul && halts_parent(),
+            DatabaseStops => run.params().library == Some(LibraryId::Patroni) && halts_parent(),
+            UnshiftedTimer => {
+                setup.workload.trigger() == Some(JobTrigger::Cron)
+                    && faults(&[ClockJump]).any(|jump| jump.fault.target.client().is_some())
+            }
+        }
+    }
+}
+
+fn hides_server(fault: &Fault) -> bool {
+    fault.kind == FaultKind::Partition && fault.target.server().is_some()
+}
+
+/// Returns whether a holder keeps its lock to the end, although its lease expires.
+fn outlives_lease(run: &Run, attempt: &ClientAttempt) -> bool {
+    attempt.lock_lost_at.is_none()
+        && attempt.aborted.is_none()
+        && attempt
+            .lease_expired_at
+            .is_some_and(|at| at < attempt.hold_ended_at && !run.is_lease_suspended(attempt.id, at))
+}

@@ -1,0 +1,113 @@
+//! The chain for missed jobs: who was to send the first email, what happened to that client, and why
+//! nobody else sent it.
+
+use locksim_model::EventKind;
+use locksim_model::event::{MessageTopic, Period, SkipReason};
+
+use super::{Chain, ChainBuilder, fault_step};
+use crate::explanation::holder::{Fate, Holder};
+use crate::explanation::rival;
+use crate::explanation::step::{Disruption, Ending, Missed, Progress, Rival, Step, StepKind};
+use crate::run::{ScheduledJob, Tenure};
+
+impl Chain {
+    /// Says first who runs the job, if the chain would otherwise begin with another client.
+    pub(super) fn with_job_start(mut self, holder: &Holder) -> Chain {
+        let Some(start) = holder.job_start() else {
+            return self;
+        };
+        let begins_with_rival = self.steps.first().is_some_and(|first| {
+            matches!(first.kind, StepKind::Rival(..)) && start.event < first.event
+        });
+        if begins_with_rival && self.steps.len() == Chain::MAX_STEPS {
+            self.steps
+                .retain(|step| !matches!(step.kind, StepKind::Ending(_, Ending::Completes(None))));
+        }
+        if begins_with_rival && self.steps.len() < Chain::MAX_STEPS {
+            for step in &mut self.steps {
+                if let StepKind::Disruption(
+                    _,
+                    Disruption::Fault { progress: progress @ Progress::Working, .. },
+                ) = &mut step.kind
+                {
+                    *progress = Progress::Started;
+                }
+            }
+            self.steps.insert(0, start);
+        }
+        self
+    }
+}
+
+impl ChainBuilder<'_> {
+    pub(super) fn missed_jobs(&self) -> Option<Chain> {
+        let (run, streak) = (self.run, self.run.longest_missed_streak());
+        let (first, skip) = (streak.first()?.period, self.typical_skip(streak));
+        let runners = run.attempts().filter(|attempt| attempt.period == Some(first));
+        let Some(index) = runners.filter_map(|attempt| attempt.tenure).min() else {
+            return self.unstarted_job(first, skip?);
+        };
+        let holder = self.holder(index);
+        let Fate { disruption, lock } = holder.fate();
+        let ending = self.ending(holder.attempt);
+        // The lock matters if its end stops the job, or if it keeps later jobs from starting.
+        let stops_job = ending
+            .as_ref()
+            .is_some_and(|ending| holder.tenure.end.is_some_and(|end| end.event < ending.event));
+        let lock = lock.filter(|_| stops_job || streak.len() > 1);
+        let halt = holder.halt().filter(|_| ending.is_none() && lock.is_none());
+        Some(
+            Chain::new([halt.or(disruption), lock, skip, ending], Some(index))
+                .with_job_start(&holder),
+        )
+    }
+
+    /// Returns the skip that stands for a whole streak of missed jobs.
+    fn typical_skip(&self, streak: &[ScheduledJob]) -> Option<Step> {
+        let (run, periods) = (self.run, streak.first()?.period..=streak.last()?.period);
+        let blocks_all = |tenure: &&Tenure| {
+            let later = if tenure.span.from > streak[0].due { &streak[1..] } else { streak };
+            later.iter().all(|job| tenure.span.contains(job.due))
+        };
+        let blocker = run.tenures.iter().find(blocks_all);
+        let missed = blocker.map_or(Missed::None, |_| Missed::Streak(streak.len()));
+        // The last job that is due and over while the lock is held shows the whole series.
+        let period = run.setup().workload.period().unwrap_or_default();
+        let last = streak
+            .iter()
+            .rfind(|job| blocker.is_some_and(|tenure| job.due + period <= tenure.span.to));
+        rival::skip(run, 0, missed, |period| last.is_some_and(|job| job.period == period))
+            .or_else(|| rival::skip(run, 0, missed, |period| periods.contains(&period)))
+    }
+
+    /// Explains a job for which no client acquires the lock.
+    fn unstarted_job(&self, job: Period, skip: Step) -> Option<Chain> {
+        let run = self.run;
+        let is_unreachable = matches!(
+            skip.kind,
+            StepKind::Rival(_, Rival::Skips { reason: SkipReason::ServiceUnavailable, .. })
+        );
+        let request = run.failed_messages(run.attempt_of(skip.event), MessageTopic::Request).next();
+        if let Some(request) = request.filter(|_| is_unreachable) {
+            let is_skip = |event: &usize| matches!(run.trace.events[*event].kind, EventKind::JobSkipped { period, .. } if period == job);
+            let skips: Vec<usize> =
+                (0..run.trace.events.len()).filter(is_skip).take(Chain::MAX_STEPS - 1).collect();
+            let missed =
+                |event| if skips.last() == Some(event) { Missed::Streak(1) } else { Missed::None };
+            let skips = skips.iter().map(|event| rival::skip_at(run, *event, missed(event)));
+            return Some(Chain::new(
+                skips.chain([Some(fault_step(&run.trace.causes[request.fault]))]),
+                None,
+            ));
+        }
+        let at = run.trace.events[skip.event].at;
+        let is_withheld = run.lock_delays.iter().any(|delay| delay.contains(at));
+        let last = run.tenures.iter().rposition(|tenure| tenure.event < skip.event);
+        let Some(index) = last.filter(|&index| is_withheld || run.tenures[index].span.contains(at))
+        else {
+            return self.waiter(skip, None);
+        };
+        let Fate { disruption, lock } = self.holder(index).fate();
+        Some(Chain::new([disruption, lock, Some(skip)], Some(index)))
+    }
+}

@@ -1,0 +1,50 @@
+//! How good the news in a headline is.
+
+use locksim_model::OutcomeClass;
+use serde::{Deserialize, Serialize};
+
+use super::chain::Chain;
+use super::headline::Headline;
+use super::notes::Note;
+use super::step::StepKind;
+
+use crate::run::Run;
+
+/// The tone of a headline.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Tone {
+    /// A write is lost, work is done twice or not at all, or a leader steps down needlessly.
+    Failure,
+    /// Nothing fails, but only because of the run's timing.
+    Luck,
+    /// Nothing fails, and a mechanism is the reason.
+    Safe,
+}
+
+impl Tone {
+    /// Returns `None` if the outcome of the run is unknown.
+    pub(super) fn of(
+        run: &Run,
+        headline: &Headline,
+        chain: &Chain,
+        notes: &[Note],
+    ) -> Option<Tone> {
+        let has_lucky_step = chain.has(StepKind::is_luck) && !run.trace.outcome.is_protected;
+        Some(match run.trace.outcome.class() {
+            OutcomeClass::Incomplete => return None,
+            class if class.is_violation() && !headline.is_justified_stepdown() => Tone::Failure,
+            _ if has_lucky_step || notes.iter().any(Note::is_luck) => Tone::Luck,
+            _ => Tone::Safe,
+        })
+    }
+
+    /// Returns the tone's name, as it is in JSON.
+    pub fn name(self) -> &'static str {
+        match self {
+            Tone::Failure => "failure",
+            Tone::Luck => "luck",
+            Tone::Safe => "safe",
+        }
+    }
+}

@@ -1,0 +1,153 @@
+//! Looks up the causes that the model has recorded, by attempt, tenure and write.
+
+use locksim_model::causes::{EndingFault, FailedMessages, ObservedFault, SentWrite};
+use locksim_model::event::{LockEndReason, MessageTopic};
+use locksim_model::fact::MessageFate;
+use locksim_model::{ClientId, Duration, EventKind, Route, Target, Time};
+
+use super::Run;
+use super::types::{
+    AcceptedWrite, ClientAttempt, DelayedMessage, DisplacedHolder, ServerKey, Tenure,
+};
+
+/// The minimum time for which a renewal must stay unconfirmed to be marked as failed.
+const MIN_FAILURE_DURATION: Duration = Duration::from_millis(100);
+
+/// Why a renewal that is due does not extend the lease.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum RenewalFailure {
+    /// The service does not respond.
+    ServiceUnavailable,
+    /// The holder, whose work takes long enough to need the renewal, is paused until its lease has
+    /// expired.
+    ClientPaused,
+}
+
+impl Run {
+    /// Returns the streaks of an attempt's messages on `topic` that fail, in either direction.
+    pub fn failed_messages(
+        &self,
+        attempt: &ClientAttempt,
+        topic: MessageTopic,
+    ) -> impl DoubleEndedIterator<Item = &FailedMessages> + use<'_> {
+        let wanted = (attempt.id, attempt.number, topic);
+        let streaks = self.trace.causes.failed_messages.iter();
+        streaks.filter(move |FailedMessages { header, .. }| {
+            (header.client, header.attempt, header.topic) == wanted
+        })
+    }
+
+    /// Returns the fault behind each streak of a client's failed messages.
+    pub(crate) fn obstacles(&self, client: ClientId) -> impl Iterator<Item = &ObservedFault> {
+        let causes = &self.trace.causes;
+        let own =
+            causes.failed_messages.iter().filter(move |streak| streak.header.client == client);
+        own.map(|streak| &causes[streak.fault])
+    }
+
+    /// Returns whether `attempt` sent a write.
+    pub fn is_sent_in(&self, write: &SentWrite, attempt: &ClientAttempt) -> bool {
+        let event = &self.trace.events[write.event];
+        (event.client(), event.attempt) == (Some(attempt.id), Some(attempt.number))
+    }
+
+    /// Returns the writes of an attempt that storage accepts.
+    pub fn writes_of<'a>(
+        &'a self,
+        attempt: &'a ClientAttempt,
+    ) -> impl Iterator<Item = &'a AcceptedWrite> {
+        self.accepted_writes.iter().filter(move |write| self.is_sent_in(&write.sent, attempt))
+    }
+
+    /// Returns the attempt during which a client's event occurs.
+    pub fn attempt_of(&self, event: usize) -> &ClientAttempt {
+        let event = &self.trace.events[event];
+        let is_own = |attempt: &&ClientAttempt| {
+            (event.client(), event.attempt) == (Some(attempt.id), Some(attempt.number))
+        };
+        self.attempts().find(is_own).unwrap_or(&self.first_attempts[0])
+    }
+
+    /// Returns when and why a holder's renewal fails, if the holder never renews again.
+    pub fn failed_renewal(&self, client: &ClientAttempt) -> Option<(Time, RenewalFailure)> {
+        let setup = self.setup();
+        setup.profile().lease()?;
+        let confirmed_at = client.renewals.last().copied().or(client.acquired_at)?;
+        let streak = self
+            .failed_messages(client, MessageTopic::Renewal)
+            .find(|streak| streak.first >= confirmed_at)?;
+        let fault = &self.trace.causes[streak.fault];
+        let cause = if streak.fate == MessageFate::Unsent {
+            let needs_renewal = setup.clients[client.id].work > setup.renewal_interval();
+            let loses_lock =
+                client.lock_lost_at.is_some_and(|at| streak.first < at && at <= fault.span.to);
+            (needs_renewal && loses_lock).then_some(RenewalFailure::ClientPaused)
+        } else {
+            (fault.fault.target == Target::Service).then_some(RenewalFailure::ServiceUnavailable)
+        };
+        let until = fault.span.to.min(client.hold_ended_at).min(self.end);
+        (streak.first + MIN_FAILURE_DURATION < until).then_some((streak.first, cause?))
+    }
+
+    /// Returns whether a client's lease cannot expire at `at`, because the service restarts it once
+    /// it has a leader again.
+    pub(crate) fn is_lease_suspended(&self, client: ClientId, at: Time) -> bool {
+        let causes = &self.trace.causes;
+        let restart = causes.period_at(client, at).and_then(|period| period.restarted_by);
+        restart.is_some_and(|fault| causes[fault].span.from <= at)
+    }
+
+    /// Returns whether a lock ended because TCP keepalive timed out on the holder's connection.
+    pub fn has_keepalive_timeout(&self) -> bool {
+        self.tenures
+            .iter()
+            .any(|tenure| matches!(tenure.ending_fault(), Some(EndingFault::Keepalive(_))))
+    }
+
+    /// Returns the client that immediately loses the lock to the fault that begins with `event`.
+    pub fn displaced_holder(&self, event: usize) -> Option<DisplacedHolder> {
+        self.trace.effects_of(event).iter().find_map(|effect| match effect.kind {
+            EventKind::LockEnded { client, reason } if reason != LockEndReason::Released => {
+                let is_left =
+                    |key: &&ServerKey| key.client == client && key.span.contains(effect.at);
+                Some(DisplacedHolder {
+                    client,
+                    servers_left: self.keys.iter().filter(is_left).count(),
+                })
+            }
+            _ => None,
+        })
+    }
+
+    /// Returns whether the start of a fault immediately ends a tenure.
+    pub(crate) fn is_displaced(&self, tenure: &Tenure) -> bool {
+        tenure.end.is_some_and(|end| !self.trace.effects_of(end.event).is_empty())
+    }
+
+    /// Returns the message that notifies a client of the grant for the tenure at `index`, if that
+    /// message is delayed or lost. Returns `None` for a multi-server lock, because each server
+    /// sends its own reply.
+    pub fn delayed_grant<'a>(
+        &self,
+        client: &'a ClientAttempt,
+        index: usize,
+    ) -> Option<&'a DelayedMessage> {
+        let tenure = self.tenures.get(index).filter(|tenure| tenure.client == client.id)?;
+        let is_grant = |delayed: &&DelayedMessage| {
+            delayed.event == tenure.event + 1
+                && matches!(delayed.route, Route::FromService(_))
+                && matches!(delayed.topic, MessageTopic::Grant | MessageTopic::Notification)
+        };
+        client
+            .delayed_messages
+            .iter()
+            .find(is_grant)
+            .filter(|_| self.multi_server_count().is_none())
+    }
+
+    /// Returns whether a tenure ended because another client's clock said that the lease had
+    /// expired, although it was still valid.
+    pub(crate) fn expired_by_clock_skew(&self, tenure: &Tenure) -> bool {
+        matches!(tenure.ending_fault(), Some(EndingFault::Clock(id)) if self.trace.causes[id].fault.target.client().is_some())
+    }
+}

@@ -1,0 +1,79 @@
+//! The wording of an assumption, which is the same below a run and below the table of services.
+
+use locksim_analysis::assumption::Assumption;
+
+use super::phrases::format_duration;
+use super::services::CONSUL_LOCK_CAVEAT;
+
+/// The warning that a fault of Patroni does not stop its database.
+pub(super) const PATRONI_CAVEAT: &str = "If only the Patroni process crashes or pauses, its PostgreSQL keeps \
+    accepting writes alongside the new primary until someone stops it.";
+
+/// Says what is assumed and, where reality can differ, how.
+pub fn describe_assumption(assumption: Assumption) -> String {
+    let timed =
+        |before: &str, duration, after: &str| [before, &format_duration(duration), after].concat();
+    let text: &str = match assumption {
+        Assumption::NoRenewal => "nothing renews the lease while A works.",
+        Assumption::RenewsUntilWrite => {
+            "A stops renewing when it sends its write. A healthy client keeps renewing (renew=on)."
+        }
+        Assumption::IgnoresExpiry => "A keeps working, even if its lease expires by its own clock.",
+        Assumption::BareMajority => {
+            "A can reach only a bare majority of the servers, so it cannot spare one."
+        }
+        Assumption::LaggingReplica => "the replica takes over before it has received A’s lock.",
+        Assumption::ImmediatePromotion => {
+            "the failover is immediate. By default, Sentinel waits 30 s before it promotes a replica, so a shorter lease would have expired by then."
+        }
+        Assumption::NoRestart => {
+            "the outage is not a restart, which would lose the lock (outage-mode=forget)."
+        }
+        Assumption::FullGracePeriod => {
+            "Consul waits twice the lease, although it guarantees only one."
+        }
+        Assumption::OwnRetryLoop => {
+            "a client’s own code retries until it has the lock, because ShedLock never waits."
+        }
+        Assumption::RetriesAfterError => {
+            "a waiter calls Lock() in a loop, because Consul’s Go client returns the error."
+        }
+        Assumption::OwnLeaseTimer => {
+            "the leader’s own code watches its lease, because the library reports no lost lock."
+        }
+        Assumption::SlowRenewalAfterPause(delay) => &timed(
+            "the library sends an overdue renewal only ",
+            delay,
+            " after the pause, which is the worst case.",
+        ),
+        Assumption::SlowNotification(delay) => &timed(
+            "the library reports its lost connection only ",
+            delay,
+            " after the pause, which is the worst case.",
+        ),
+        Assumption::NoLeaseTimer => {
+            "the leader has no timer of its own (abort=off). The library reports no lost lock, so it never steps down."
+        }
+        Assumption::SlowRenewalRetry => {
+            "the library repeats a failed renewal only after a whole interval, which is the worst case."
+        }
+        Assumption::StretchedTimeout(timeout) => &timed(
+            "clients wait for every reply. On a network this slow, each request of a real client would time out after ",
+            timeout,
+            ".",
+        ),
+        Assumption::EarlyDeadline(margin) => &timed(
+            "the library gives up as much as ",
+            margin,
+            " before its deadline, which is the worst case.",
+        ),
+        Assumption::CommandStops => {
+            &["the work stops together with the client. ", CONSUL_LOCK_CAVEAT].concat()
+        }
+        Assumption::DatabaseStops => &["the whole host stops. ", PATRONI_CAVEAT].concat(),
+        Assumption::UnshiftedTimer => {
+            "the job is still due on time. A real clock jump also shifts the cron timer. Scheduler skew shows that effect."
+        }
+    };
+    ["This assumes that ", text].concat()
+}

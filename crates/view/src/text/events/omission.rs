@@ -1,0 +1,44 @@
+//! Describes what fails to happen.
+
+use locksim_analysis::annotation::OmissionKind;
+use locksim_model::causes::FailedMessages;
+use locksim_model::fact::{MessageFate, MessageHeader};
+use locksim_model::{FaultKind, Trace};
+
+use crate::text::faults::{fault_noun, message_name};
+use crate::text::names::{capitalize, format_instant};
+
+/// Returns the line of the log for something that fails to happen.
+pub fn describe_omission(omission: OmissionKind, trace: &Trace) -> String {
+    match omission {
+        OmissionKind::Messages(streak) => describe_streak(streak, trace),
+        OmissionKind::Jobs { first, last } if first == last => {
+            format!("Job {first} is missed: its email never arrives.")
+        }
+        OmissionKind::Jobs { first, last } => format!(
+            "Job {first} is missed, and so is every job up to job {last}: their emails never arrive."
+        ),
+    }
+}
+
+fn describe_streak(streak: FailedMessages, trace: &Trace) -> String {
+    let MessageHeader { client, route, topic, .. } = streak.header;
+    let kind = trace.causes[streak.fault].fault.kind;
+    let (message, fault) =
+        (capitalize(&message_name(client, route, topic, &trace.setup)), fault_noun(kind));
+    let fate = match streak.fate {
+        MessageFate::Unsent => {
+            return format!("{message} is due, but {client} is paused and cannot send it.");
+        }
+        MessageFate::Delayed => return format!("{message} is held up by the {fault}."),
+        MessageFate::Dropped if kind == FaultKind::MessageLoss => {
+            "is lost on the silent connection".into()
+        }
+        MessageFate::Dropped | MessageFate::Unanswered => format!("is lost in the {fault}"),
+        MessageFate::Refused => format!("is refused during the {fault}"),
+        MessageFate::Misdirected => "is sent to the old primary".into(),
+    };
+    let repeats = (streak.first < streak.last)
+        .then(|| format!(", and so is every later one until {}", format_instant(streak.last)));
+    format!("{message} {fate}{}.", repeats.unwrap_or_default())
+}

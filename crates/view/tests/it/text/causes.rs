@@ -1,0 +1,311 @@
+//! Tests that steps, headlines and the log state the causes that the model has recorded.
+
+use locksim_analysis::explanation::{Ending, StepKind, Tone};
+use locksim_analysis::{Run, explain};
+use locksim_model::{Outcome, StorageCheckKind};
+use locksim_test_support::{any_setups, query_string, resolve_query, sample, sweep};
+use locksim_view::text::{log_text, run_summary, verdict};
+
+use crate::support::menus::menu_runs;
+use crate::support::{assert_explains, assert_phrases, verdict_of};
+
+#[track_caller]
+fn assert_logs(query: &str, phrases: &[&str], wrong: &[&str]) {
+    let run = Run::of(&resolve_query(query));
+    assert_phrases(&(run_summary(&run) + &log_text(&run)), phrases, wrong);
+}
+
+#[test]
+fn leader_survives_a_delayed_write_by_renewing() {
+    assert_explains(
+        "service=consul&workload=leader&scenario=delay&lease=15&pause=8.5",
+        &["does not stop A’s library from renewing"],
+        &["outlasts"],
+    );
+}
+
+#[test]
+fn job_that_has_sent_its_email_owes_nothing_to_the_lease() {
+    assert_explains(
+        "service=zookeeper&workload=cron&scenario=outage&lease=30&pause=29.5",
+        &["does not need ZooKeeper to send the email"],
+        &["outlasts"],
+    );
+}
+
+#[test]
+fn nobody_waits_for_the_lock_of_a_crashed_job() {
+    assert_explains(
+        "service=kubernetes&workload=cron&scenario=crash&lease=15",
+        &["B skips job 1", "crashes before it has sent the email"],
+        &["wait", "expires"],
+    );
+}
+
+#[test]
+fn job_that_is_shut_down_never_sends_its_email() {
+    assert_explains(
+        "library=shedlock&scenario=stop",
+        &["Job 1’s email is never sent", "shut down before"],
+        &["does not run", "wait"],
+    );
+}
+
+#[test]
+fn job_during_an_outage_is_skipped_by_every_client() {
+    assert_explains(
+        "service=redis&workload=cron&scenario=outage&pause=65",
+        &["Job 2’s email", "A skips job 2", "B skips job 2", "cannot reach"],
+        &["expires"],
+    );
+}
+
+#[test]
+fn write_after_a_reacquisition_has_the_lock() {
+    assert_explains(
+        "service=kubernetes&scenario=revoke&lease=15&work=5",
+        &["acquires it again", "2.18 s"],
+        &["without the lock"],
+    );
+}
+
+#[test]
+fn outage_stops_the_release_but_not_the_write() {
+    assert_explains(
+        "service=redis&scenario=outage",
+        &["Storage is still up", "release is stuck"],
+        &[],
+    );
+}
+
+#[test]
+fn wait_for_an_outage_is_not_blamed_on_polling() {
+    assert_explains(
+        "service=kubernetes&scenario=outage&lease=15&pause=36.5",
+        &["until the API server is back"],
+        &["poll"],
+    );
+}
+
+#[test]
+fn late_write_spares_only_a_waiter_that_gave_up() {
+    assert_explains(
+        "library=node-redlock&scenario=overrun",
+        &["3.1 s after losing it", "would be lost if B had kept trying"],
+        &[],
+    );
+}
+
+#[test]
+fn crashed_server_restarts_before_it_is_locked_again() {
+    assert_explains(
+        "service=redlock&scenario=failover",
+        &["restarts empty", "servers 3, 4 and 5"],
+        &[],
+    );
+}
+
+#[test]
+fn loss_that_fencing_allows_names_the_check_that_prevents_it() {
+    assert_explains(
+        "scenario=revoke",
+        &["the file is unchanged since B read it"],
+        &["checks nothing"],
+    );
+}
+
+#[test]
+fn kubernetes_lease_is_taken_over_by_a_waiter() {
+    assert_explains(
+        "service=kubernetes&lease=15&pause=30",
+        &["No server expires a Lease", "B sees it unchanged for 15 s"],
+        &["cannot tell"],
+    );
+}
+
+#[test]
+fn partitioned_connection_lasts_until_tcp_keepalive() {
+    assert_explains(
+        "service=postgres&scenario=partition",
+        &["only through TCP keepalive"],
+        &["stays open"],
+    );
+}
+
+#[test]
+fn log_and_summary_give_an_advisory_lock_no_lease() {
+    assert_logs(
+        "service=postgres&scenario=check-pause",
+        &["checks its lock", "checks its lock"],
+        &[" lease"],
+    );
+}
+
+#[test]
+fn consul_keeps_the_lock_for_twice_the_lease() {
+    assert_explains(
+        "service=consul&scenario=partition&lease=30&pause=35.9",
+        &["[safe]", "keeps the lock for twice the lease"],
+        &["revoked"],
+    );
+}
+
+#[test]
+fn polling_interval_is_that_of_the_library() {
+    assert_explains(
+        "library=redis-py&lease=10&retry=8000&scenario=crash",
+        &["polls only every 8 s."],
+        &[],
+    );
+}
+
+#[test]
+fn headline_of_a_narrow_escape_says_luck() {
+    assert_explains("pause=4.7", &["Nothing is lost, but only by luck. [luck]"], &[]);
+}
+
+#[test]
+fn short_pause_only_postpones_the_renewal() {
+    assert_explains(
+        "pause=3",
+        &["Nothing is lost. [safe]", "renews it after it resumes"],
+        &["cannot renew"],
+    );
+}
+
+#[test]
+fn hung_holder_is_harmless_only_while_it_hangs() {
+    assert_explains(
+        "service=redis&scenario=hang",
+        &["[luck]", "only because A never resumes"],
+        &[],
+    );
+}
+
+#[test]
+fn partitioned_leader_is_right_to_step_down() {
+    assert_explains(
+        "service=redis&workload=leader&scenario=partition&lease=10&pause=26.5",
+        &["[safe]", "right to step down"],
+        &["healthy", "still holds"],
+    );
+}
+
+#[test]
+fn log_shows_lost_renewals() {
+    assert_logs(
+        "scenario=partition",
+        &["is partitioned", "1.667 s", "A’s renewal is lost", "until 5.667 s", "lease expires"],
+        &[],
+    );
+}
+
+#[test]
+fn log_shows_a_lost_release() {
+    assert_logs(
+        "service=kubernetes&scenario=outage&lease=15&pause=14",
+        &["A’s release is lost"],
+        &["releases the lock"],
+    );
+}
+
+#[test]
+fn log_shows_a_missed_job() {
+    assert_logs("workload=cron&scenario=crash", &["crashes", "Job 1 is missed"], &[]);
+}
+
+#[test]
+fn log_gives_consul_no_queue() {
+    assert_logs("service=consul&lease=15&scenario=normal", &["B finds the lock taken"], &["queue"]);
+}
+
+fn runs() -> impl Iterator<Item = Run> {
+    sample(any_setups())
+        .take(sweep::input_count(5_000))
+        .map(|params| Run::of(&params.resolve()))
+        .chain(menu_runs())
+}
+
+#[test]
+fn run_that_only_timing_saves_says_so_in_its_headline() {
+    let mut lucky = 0;
+    for run in runs() {
+        let (verdict, setup, query) = (verdict_of(&run), run.setup(), query_string(run.params()));
+        let is_luck = verdict.tone == Some(Tone::Luck);
+        assert_eq!(verdict.title.contains("luck"), is_luck, "{query}\n{verdict}");
+        lucky += usize::from(is_luck);
+        if verdict.tone == Some(Tone::Safe) {
+            let outcome = &run.trace.outcome;
+            let has_safeguard = outcome.is_protected
+                || !run.lock_delays.is_empty()
+                || !setup.restart_delay.is_zero();
+            assert!(
+                has_safeguard || run.accepted_writes.iter().all(|write| write.has_lock),
+                "{query}\n{verdict}"
+            );
+            assert!(has_safeguard || !outcome.is_unsafe(), "{query}\n{verdict}");
+            assert!(!verdict.reason().contains("luck"), "{query}\n{verdict}");
+        }
+    }
+    assert!(lucky > sweep::min_hits(100), "only {lucky} runs are saved by luck");
+}
+
+#[test]
+fn log_shows_the_renewals_that_a_step_says_have_failed() {
+    let mut hits = 0;
+    for run in runs() {
+        let (verdict, log) = (verdict_of(&run), log_text(&run));
+        let claims = [
+            "cannot renew",
+            "no renewal from",
+            "No renewal from",
+            "renewals do not reach",
+            "failed renewal",
+            "does not renew in time",
+        ];
+        if verdict.steps.iter().any(|step| claims.iter().any(|claim| step.text.contains(claim))) {
+            let holder =
+                run.tenures[explain(&run).chain.tenure.expect("the step is about a holder")].client;
+            assert!(
+                log.contains(&format!("{holder}’s renewal ")),
+                "{}\n{verdict}{log}",
+                query_string(run.params())
+            );
+            hits += 1;
+        }
+    }
+    assert!(hits > sweep::min_hits(200), "only {hits} runs have failed renewals");
+}
+
+#[test]
+fn storage_check_that_a_step_misses_would_have_helped() {
+    let mut hits = 0;
+    for run in runs().filter(|run| run.params().storage == StorageCheckKind::Unchecked) {
+        let explanation = explain(&run);
+        let text = verdict(&run, &explanation).to_string();
+        let checked = |storage| run.resolved.edit(|params| params.storage = storage);
+        let helps = |storage| {
+            let outcome = Outcome::of(checked(storage).setup());
+            outcome.lost_updates + outcome.duplicates == 0
+        };
+        for step in &explanation.chain.steps {
+            let is_right = match step.kind {
+                StepKind::Ending(_, Ending::Overwrite { .. })
+                    if text.contains("checks nothing") =>
+                {
+                    helps(StorageCheckKind::Fencing) && helps(StorageCheckKind::Conditional)
+                }
+                StepKind::Ending(_, Ending::Overwrite { .. }) => {
+                    text.contains("the file is unchanged") && helps(StorageCheckKind::Conditional)
+                }
+                StepKind::Ending(_, Ending::Duplicate(_)) => {
+                    text.contains("idempotency key") && helps(StorageCheckKind::IdempotencyKey)
+                }
+                _ => continue,
+            };
+            assert!(is_right, "{}\n{text}", query_string(run.params()));
+            hits += 1;
+        }
+    }
+    assert!(hits > sweep::min_hits(200), "only {hits} steps blame storage");
+}
