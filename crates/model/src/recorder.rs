@@ -226,7 +226,13 @@ impl Recorder {
         let Some(started) = self.starting.take().filter(|started| started.id.is_none()) else {
             return;
         };
-        match lasting_effect(&started.fault).and_then(|effect| self.fault_behind(effect)) {
+        let shared = lasting_effect(&started.fault).and_then(|effect| {
+            let begins_it = |first: &FaultId| {
+                effect_begun_by(&self.events[self.causes[*first].event]) == Some(effect)
+            };
+            self.fault_behind(effect).filter(begins_it)
+        });
+        match shared {
             Some(first) => {
                 self.take_effect(started.fault, started.at, self.causes[first].event);
             }

@@ -3,6 +3,7 @@
 mod jobs;
 
 use locksim_model::causes::ObservedFault;
+use locksim_model::engine::StepBudget;
 use locksim_model::event::{AbortReason, LockEndReason, RejectReason, Write};
 use locksim_model::{ClientId, EventKind, OutcomeClass, Property, Time};
 
@@ -64,12 +65,18 @@ pub(super) struct ChainBuilder<'a> {
     pub diagnosis: &'a Diagnosis,
     pub downtime: Option<&'a Downtime>,
     pub faults: &'a [ObservedFault],
+    pub budget: &'a StepBudget,
     /// The causes and conditions of the most severe violation, or the faults behind a leader's downtime.
     causes: Vec<Cause>,
 }
 
 impl<'a> ChainBuilder<'a> {
-    pub fn new(run: &'a Run, diagnosis: &'a Diagnosis, downtime: Option<&'a Downtime>) -> Self {
+    pub fn new(
+        run: &'a Run,
+        diagnosis: &'a Diagnosis,
+        downtime: Option<&'a Downtime>,
+        budget: &'a StepBudget,
+    ) -> Self {
         let causes = match (diagnosis.decisive_finding(), downtime) {
             (Some(finding), _) => [&finding.causes[..], &finding.conditions].concat(),
             (None, Some(downtime)) if run.workload().is_leader() => {
@@ -77,7 +84,7 @@ impl<'a> ChainBuilder<'a> {
             }
             (None, _) => diagnosis.causes(),
         };
-        ChainBuilder { run, diagnosis, downtime, faults: &run.trace.causes.faults, causes }
+        ChainBuilder { run, diagnosis, downtime, faults: &run.trace.causes.faults, budget, causes }
     }
 
     /// Returns the chain that explains the most severe violation, or why there is none.
@@ -111,7 +118,7 @@ impl<'a> ChainBuilder<'a> {
         match finding.property {
             Property::LostUpdate => {
                 let (accepted, victim) = self.lost_update(finding)?;
-                let ending = ending::overwrite(run, accepted, victim);
+                let ending = ending::overwrite(run, accepted, victim, self.budget);
                 Some(self.conflict(
                     [run.attempt_of(accepted.sent.event), run.attempt_of(victim.sent.event)],
                     ending,

@@ -1,10 +1,11 @@
 //! The last step of a causal chain: how a client's work ends, and what storage does with it.
 
 use locksim_model::causes::SentWrite;
+use locksim_model::engine::StepBudget;
 use locksim_model::event::{AbortReason, MessageTopic, RejectReason};
 use locksim_model::fact::AbandonReason;
 use locksim_model::protocol::Protocol;
-use locksim_model::{Event, EventKind, FaultKind, Time};
+use locksim_model::{Event, EventKind, FaultKind, Outcome, StorageCheckKind, Time};
 
 use super::holder::Holder;
 use super::step::{Ending, NearMissReason, Step, StepKind, StopReason, TokenPair, WriterState};
@@ -44,7 +45,12 @@ fn writer_state(run: &Run, write: &SentWrite, arrival: Time) -> WriterState {
 }
 
 /// Returns the step in which `accepted` replaces `victim`.
-pub(super) fn overwrite(run: &Run, accepted: &AcceptedWrite, victim: &AcceptedWrite) -> Step {
+pub(super) fn overwrite(
+    run: &Run,
+    accepted: &AcceptedWrite,
+    victim: &AcceptedWrite,
+    budget: &StepBudget,
+) -> Step {
     let write = accepted.write;
     let writer =
         if run.attempt_of(accepted.sent.event).tenure > run.attempt_of(victim.sent.event).tenure {
@@ -52,9 +58,13 @@ pub(super) fn overwrite(run: &Run, accepted: &AcceptedWrite, victim: &AcceptedWr
         } else {
             writer_state(run, &accepted.sent, accepted.at)
         };
-    let tokens = victim.write.token.zip(write.token);
+    let fenced = run.resolved.edit(|params| params.storage = StorageCheckKind::Fencing);
+    let fencing_helps = fenced.setup() != run.setup()
+        && Outcome::with_budget(fenced.setup(), budget).lost_updates == 0;
+    let is_fenced = run.setup().check.kind() == StorageCheckKind::Fencing;
+    let tokens = victim.write.token.zip(write.token).filter(|_| is_fenced);
     let tokens = tokens.map(|(earlier, later)| TokenPair { earlier, later });
-    let ending = Ending::Overwrite { writer, victim: victim.write.client, tokens };
+    let ending = Ending::Overwrite { writer, victim: victim.write.client, tokens, fencing_helps };
     Step { event: accepted.event, kind: StepKind::Ending(write.client, ending) }
 }
 
@@ -162,7 +172,9 @@ fn stop(run: &Run, attempt: &ClientAttempt) -> Option<(usize, StopReason)> {
     let abandoned =
         abandoned.find(|renewal| (renewal.client, renewal.attempt) == (attempt.id, attempt.number));
     // The client of a key store has no timeout other than its lease.
-    let silence = if matches!(setup.profile().protocol, Protocol::Keys(_)) {
+    let silence = if matches!(setup.profile().protocol, Protocol::Keys(_))
+        && run.is_local_lease_expired(attempt.id, at)
+    {
         StopReason::LocalExpiry
     } else {
         StopReason::Timeout

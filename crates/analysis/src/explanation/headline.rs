@@ -165,7 +165,7 @@ impl Headline {
         let blocking = run.tenures.iter().find(|tenure| {
             streak.last().is_some_and(|job| tenure.span.contains(job.due))
                 && tenure.span.to != NEVER
-                && streak.len() > 1
+                && (streak.len() > 1 || run.trace.causes.faults.is_empty())
                 && run.attempt_at(tenure.client, tenure.span.from).write_sent_at.is_some()
         });
         let period = run.setup().workload.period().unwrap_or_default();

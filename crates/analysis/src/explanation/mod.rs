@@ -71,10 +71,10 @@ fn build_explanation(run: &Run, budget: &StepBudget) -> Explanation {
             || diagnosis.class == OutcomeClass::Safe
     };
     let downtime = reports_downtime.then(|| Downtime::of(run, budget)).flatten();
-    let builder = ChainBuilder::new(run, &diagnosis, downtime.as_ref());
+    let builder = ChainBuilder::new(run, &diagnosis, downtime.as_ref(), budget);
     let chain = builder.chain();
     let headline = Headline::of(run, &diagnosis, downtime.as_ref(), &chain);
-    let notes = notes::collect(&builder, &chain, &headline, budget);
+    let notes = notes::collect(&builder, &chain, &headline);
     let tone = Tone::of(run, &headline, &chain, &notes);
     let mut assumptions = Assumption::of_run(run, budget);
     assumptions.retain(|assumption| !chain.has(|step| step.states(*assumption)));

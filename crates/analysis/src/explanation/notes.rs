@@ -159,14 +159,9 @@ pub enum StepdownEffect {
 }
 
 /// Returns the notes on a run, most important first.
-pub(super) fn collect(
-    builder: &ChainBuilder,
-    chain: &Chain,
-    headline: &Headline,
-    budget: &StepBudget,
-) -> Vec<Note> {
+pub(super) fn collect(builder: &ChainBuilder, chain: &Chain, headline: &Headline) -> Vec<Note> {
     let run = builder.run;
-    let mut notes = Notes { run, builder, chain, budget, noted: Vec::new(), list: Vec::new() };
+    let mut notes = Notes { run, builder, chain, noted: Vec::new(), list: Vec::new() };
     let decisive = builder.diagnosis.decisive_finding();
     notes.add_unchecked_requests();
     if let Some(finding) = decisive {
@@ -223,7 +218,7 @@ struct Notes<'a> {
     run: &'a Run,
     builder: &'a ChainBuilder<'a>,
     chain: &'a Chain,
-    budget: &'a StepBudget,
+
     /// The causes that a note has stated.
     noted: Vec<Cause>,
     list: Vec<Note>,
@@ -301,7 +296,7 @@ impl Notes<'_> {
                 self.list.push(Note::MissedJobs(outcome.missed))
             }
             Property::Stepdown if !outcome.is_unsafe() => {
-                let effect = stepdown_effect(run, self.budget);
+                let effect = stepdown_effect(run, self.builder.budget);
                 let is_justified = Headline::of_violation(run, finding).is_justified_stepdown();
                 self.list
                     .extend(is_justified.then_some(Note::Stepdown(StepdownEffect::Partitioned)));
@@ -365,7 +360,7 @@ impl Notes<'_> {
             self.list.push(Note::OverlapUntil(overlap.clone(), client, reason));
         } else if finding.property == Property::LateWrite
             && causes.is_empty()
-            && let Some(note) = spared_waiter(run, self.budget)
+            && let Some(note) = spared_waiter(run, self.builder.budget)
         {
             self.list.push(note);
         } else if !is_obvious || !causes.is_empty() {
@@ -446,7 +441,7 @@ impl Notes<'_> {
         let faults = run.setup().faults.filter_map(|_, fault| {
             Some(if fault == hang.fault { Fault { extent, ..fault } } else { fault })
         });
-        let resumed = Outcome::with_budget(&run.setup().with_faults(faults), self.budget);
+        let resumed = Outcome::with_budget(&run.setup().with_faults(faults), self.builder.budget);
         hang.fault.target.client().filter(|_| resumed.lost_updates > 0).map(Note::NeverResumes)
     }
 

@@ -369,8 +369,10 @@ pub enum Ending {
         writer: WriterState,
         /// The sender of the replaced write, which may be the client itself.
         victim: ClientId,
-        /// The tokens of the two writes, if they have any.
+        /// The tokens of the two writes, if storage checks them.
         tokens: Option<TokenPair>,
+        /// Whether the run loses no write once fencing is switched on.
+        fencing_helps: bool,
     },
     /// Storage rejects its write, or the receiver drops its email.
     Rejection(WriterState, RejectedWrite),

@@ -79,3 +79,13 @@ fn text_output_ends_with_command_to_reproduce_counterexample() {
         result["counterexample"].as_str().expect("the search finds a counterexample");
     assert!(stdout_of("search", &[]).ends_with(&format!("locksim run '{counterexample}'\n")));
 }
+
+#[test]
+fn counterexample_is_explained() {
+    let output = stdout_of(&["search", "storage=fencing", "--faults", "2"]);
+    assert!(
+        output.contains("write is lost. [failure]")
+            && output.contains("Storage has not seen 34 yet"),
+        "{output}"
+    );
+}

@@ -94,6 +94,7 @@ impl Params {
             && self.rule_violation().is_some()
         {
             adjust(&mut params);
+            params = params.normalized();
         }
         params
     }

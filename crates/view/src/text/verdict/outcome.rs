@@ -209,8 +209,8 @@ impl VerdictWriter<'_> {
     pub(super) fn ending(&self, client: ClientId, ending: Ending) -> String {
         let is_job = self.run.workload().is_scheduled();
         match ending {
-            Ending::Overwrite { writer, victim, tokens } => {
-                self.overwrite(client, writer, victim, tokens)
+            Ending::Overwrite { writer, victim, tokens, fencing_helps } => {
+                self.overwrite(client, writer, victim, tokens, fencing_helps)
             }
             Ending::Rejection(writer, rejected) => {
                 let rejection = describe_rejection(&rejected.write, rejected.reason, self.setup);
@@ -308,6 +308,7 @@ impl VerdictWriter<'_> {
         writer: WriterState,
         victim: ClientId,
         tokens: Option<TokenPair>,
+        fencing_helps: bool,
     ) -> String {
         let data = self.data_noun();
         let lost = if victim == client {
@@ -316,13 +317,13 @@ impl VerdictWriter<'_> {
             format!("{victim}’s {data}")
         };
         let overwrites = format!("writes its stale copy over {lost}");
-        // "Nothing" suggests that any check would do, but a token stops only an earlier holder.
-        let check = if tokens.is_some_and(|pair| pair.later < pair.earlier) {
+        // "Nothing" suggests that any check would do, including the one that the page offers.
+        let check = if fencing_helps {
             "storage checks nothing".into()
         } else {
             format!("storage does not check that the file is unchanged since {client} read it")
         };
-        match (tokens.filter(|_| self.setup.check.kind() == StorageCheckKind::Fencing), writer) {
+        match (tokens, writer) {
             (Some(TokenPair { earlier, later }), _) if earlier < later => format!(
                 "storage has not seen {later} yet, so it accepts {victim}’s token {earlier}. Then {client} overwrites {lost}"
             ),

@@ -70,11 +70,11 @@ fn finds_time_and_steps_of_first_difference() {
         (
             "compare=storage:fencing",
             "8.6",
-            (21, "Storage accepts A’s write"),
-            (21, "Storage rejects A’s write"),
+            (22, "Storage accepts A’s write"),
+            (22, "Storage rejects A’s write"),
         ),
-        ("compare=lease:6", "5", (8, "A’s lease expires"), (8, "A’s lease expires")),
-        ("compare=pause:3", "3.33", (8, "A’s lease expires"), (8, "Client A resumes")),
+        ("compare=lease:6", "5", (9, "A’s lease expires"), (9, "A’s lease expires")),
+        ("compare=pause:3", "3.33", (9, "A’s lease expires"), (9, "Client A resumes")),
         (
             "compare=service:redis",
             "0.27",
@@ -90,14 +90,14 @@ fn finds_time_and_steps_of_first_difference() {
         (
             "compare=service:zookeeper",
             "5.5",
-            (9, "etcd, which checks for expired leases"),
-            (9, "ZooKeeper only expires sessions on a tick"),
+            (10, "etcd, which checks for expired leases"),
+            (10, "ZooKeeper only expires sessions on a tick"),
         ),
         (
             "compare=service:chubby",
             "5.02",
-            (9, "etcd, which checks for expired leases"),
-            (9, "Client A’s lease expires, so Chubby"),
+            (10, "etcd, which checks for expired leases"),
+            (10, "Client A’s lease expires, so Chubby"),
         ),
         (
             "service=redis&compare=service:redlock",
