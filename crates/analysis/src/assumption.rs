@@ -192,13 +192,11 @@ impl Assumption {
         match self {
             NoRenewal | IgnoresExpiry => run.first_attempt(ClientId::A).lease_expired_at.is_some(),
             BareMajority | LaggingReplica | StretchedTimeout(_) => true,
-            RenewsUntilWrite => {
-                let holder = run.first_attempt(ClientId::A);
-                let renewals = holder
-                    .write_sent_at
-                    .map(|sent| holder.renewals.iter().filter(|at| sent < **at).count());
-                renewals.is_some_and(|count| count == 0 || holder.lease_expired_at.is_some())
-            }
+            RenewsUntilWrite => faults(&[FaultKind::Delay]).any(|delay| {
+                let misses_renewal = delay.span.duration() > setup.renewal_interval()
+                    && !run.renews_during(ClientId::A, delay.span);
+                misses_renewal || run.first_attempt(ClientId::A).lease_expired_at.is_some()
+            }),
             ImmediatePromotion => {
                 service == ServiceKind::Redis && hits_holder(&[Failover, SplitBrain])
             }

@@ -26,6 +26,8 @@ pub enum Fact {
     ExpiryClaimed(ClientId),
     /// The lock that ends next has reached the new primary, but its latest renewals have not.
     ReplicaOutdated,
+    /// The new primary lacks the latest renewals, so the lock now expires at this time.
+    LeaseRolledBack(Time),
     /// The lock that ends next belongs to a connection that this effect has kept silent for too long.
     KeepaliveTimedOut(Effect),
     /// A holder's library stops retrying its renewal, and assumes that the lock is lost.

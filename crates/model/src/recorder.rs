@@ -26,6 +26,8 @@ pub struct Recorder {
     effects: Vec<(Effect, FaultId)>,
     /// The fault whose effect has ended most recently.
     last_ended: Option<FaultId>,
+    /// When the current lease expires, if a promotion has rolled it back.
+    rolled_back_to: Option<Time>,
     /// The fact about the next event, if that is the end of a lock.
     announcement: Option<Fact>,
     clients: [ClientRecord; ClientId::MAX],
@@ -98,6 +100,7 @@ impl Observer for Recorder {
                 self.fail_message(at, header, fate, effect);
             }
             Fact::LeaseBegan(lease) => self.begin_lease(lease),
+            Fact::LeaseRolledBack(until) => self.rolled_back_to = Some(until),
             Fact::LeaseObserved(client) => self.clients[client.index()].lease_observed_at = at,
             Fact::ReadServed(client) => self.clients[client.index()].read_served_at = at,
             Fact::RenewalAbandoned(client, reason) => {
@@ -131,6 +134,7 @@ impl Recorder {
             effects: Vec::new(),
             last_ended: None,
             announcement: None,
+            rolled_back_to: None,
             clients: [ClientRecord::default(); ClientId::MAX],
         }
     }
@@ -306,6 +310,7 @@ impl Recorder {
     fn begin_lease(&mut self, lease: Lease) {
         let (until, recovery) = (lease.from + self.profile.granted_lease, self.last_ended);
         if lease.origin != LeaseOrigin::Restart {
+            self.rolled_back_to = None;
             self.causes.leases.push(LeasePeriod { lease, until, restarted_by: None });
         } else if let Some(period) = self.last_period(lease.client, Node::Server(lease.server)) {
             period.restarted_by = recovery;
@@ -337,7 +342,7 @@ impl Recorder {
             }
             Some(Fact::ReplicaOutdated) => starting.map(EndingFault::OutdatedReplica),
             _ if is_timed => (period.filter(|period| event.at < period.until))
-                .and_then(|period| self.early_expiry(period.lease, claimant)),
+                .and_then(|period| self.early_expiry(period, event.at, claimant)),
             _ => starting.map(EndingFault::Removal),
         };
         let due = match claimant {
@@ -361,11 +366,20 @@ impl Recorder {
         });
     }
 
-    /// Returns the last fault that has shortened a lease, by changing its clock or its stored copy.
-    fn early_expiry(&self, lease: Lease, claimant: Option<ClientId>) -> Option<EndingFault> {
+    /// Returns the fault that has taken the most time off a lease that ends at `at`.
+    fn early_expiry(
+        &self,
+        period: LeasePeriod,
+        at: Time,
+        claimant: Option<ClientId>,
+    ) -> Option<EndingFault> {
+        if self.rolled_back_to.is_some_and(|until| period.until.since(until) > until.since(at)) {
+            return self.fault_behind(Effect::Promotion).map(EndingFault::OutdatedReplica);
+        }
+        let lease = period.lease;
         let by_clients = self.profile.uses_client_clocks() || self.profile.is_timed_by_waiters();
-        self.causes.faults.iter().rev().find_map(|observed| {
-            let is_deciding_clock = match (observed.fault.kind, observed.fault.target) {
+        let changes = self.causes.faults.iter().filter(|observed| {
+            match (observed.fault.kind, observed.fault.target) {
                 (FaultKind::ClockJump, Target::Server(server)) => {
                     !by_clients && server == lease.server
                 }
@@ -376,13 +390,13 @@ impl Recorder {
                     self.profile.uses_client_clocks() && client == lease.client
                 }
                 _ => false,
-            };
-            let is_rollback = self.fault_behind(Effect::Promotion) == Some(observed.id)
-                && claimant.is_none()
-                && lease.from <= observed.span.from;
-            (is_deciding_clock.then_some(EndingFault::Clock(observed.id)))
-                .or(is_rollback.then_some(EndingFault::OutdatedReplica(observed.id)))
-        })
+            }
+        });
+        // A server's clock that was set before the lease began cannot shorten it.
+        let largest = changes.max_by_key(|change| {
+            (by_clients || lease.from <= change.span.from, change.fault.extent.amount())
+        });
+        largest.map(|change| EndingFault::Clock(change.id))
     }
 
     fn receive_write(&mut self, write: &Write, at: Time) {

@@ -20,7 +20,7 @@ async function choose(page: Page, entry: string) {
 
 for (const [entry, failure, button, result] of [
   ["cron:late", "The email is sent twice.", "Send it once", "Each email arrives once."],
-  ["cron:crash", /The job does not run for 24\sh/, "Miss fewer jobs", "The job does not run for 10 min."],
+  ["cron:crash", /The job does not run for 24\sh/, "Miss fewer jobs", "Job 1’s email is never sent."],
   ["leader:hang", "No leader can make progress.", "Unblock the work", /No leader for/],
   ["leader:outage", "Client A steps down while healthy.", "Ride out this outage", "Client A remains leader."],
 ] as const) {
@@ -102,4 +102,22 @@ test("no scenario makes the sentence overflow on a small phone", { tag: "@layout
       expect(await scrollsHorizontally(page), page.url()).toBe(false);
     }
   }
+});
+
+test("the headline has a color for each tone, and none in a question or the client view", async ({ page }) => {
+  const strip = page.locator("#simulator .strip");
+  const colors = new Set<string>();
+  for (const [query, tone] of [
+    ["scenario=delay", "failure"],
+    ["pause=4.7", "luck"],
+    ["pause=3", "safe"],
+    ["scenario=delay&quiz=loss", null],
+    ["scenario=delay&client-view=on", null],
+  ] as const) {
+    await open(page, `?${query}`);
+    await expect.poll(() => strip.getAttribute("data-tone")).toBe(tone);
+    await expect(strip.getByText("This assumes")).toHaveCount(tone === "failure" ? 1 : 0);
+    colors.add(await caption(page).evaluate((element) => getComputedStyle(element).color));
+  }
+  expect(colors.size).toBe(4);
 });

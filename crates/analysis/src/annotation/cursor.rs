@@ -167,6 +167,9 @@ impl<'a> TraceCursor<'a> {
     pub fn advance_past(&mut self, index: usize) {
         let event = &self.events()[index];
         self.tracker.observe(*event);
+        for client in self.setup().client_ids().filter(|client| ends_interruption(event, *client)) {
+            self.client_states[client.index()].renewed = false;
+        }
         match event.kind {
             EventKind::Granted { client, .. } => {
                 self.client_states[client.index()].granted =
@@ -368,6 +371,17 @@ pub fn is_same_key_change(left: EventKind, right: EventKind) -> bool {
         (EventKind::KeySet { client, .. }, EventKind::KeySet { client: other, .. })
         | (EventKind::KeyRemoved { client, .. }, EventKind::KeyRemoved { client: other, .. }) => {
             client == other
+        }
+        _ => false,
+    }
+}
+
+/// Returns whether `client` can renew again after `event`. Its next renewal is then worth a line.
+pub fn ends_interruption(event: &Event, client: ClientId) -> bool {
+    match event.kind {
+        EventKind::OutageEnded => true,
+        EventKind::Resumed | EventKind::PartitionHealed { server: None } => {
+            event.client() == Some(client)
         }
         _ => false,
     }

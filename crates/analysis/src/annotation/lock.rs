@@ -3,7 +3,7 @@
 use locksim_model::event::{LockValue, Token};
 use locksim_model::{AbortPolicy, ClientId, Event, EventKind, Time};
 
-use super::cursor::{AcquireFailure, TraceCursor};
+use super::cursor::{AcquireFailure, TraceCursor, ends_interruption};
 
 /// An event in which a client requests the lock or learns about its state.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -186,8 +186,10 @@ fn renewal_series(cursor: &TraceCursor, index: usize, me: ClientId, until: Time)
         has_gaps: false,
     };
     let mut has_expired = false;
-    let client_events =
-        cursor.events()[index + 1..].iter().filter(|event| event.client() == Some(me));
+    let client_events = cursor.events()[index + 1..]
+        .iter()
+        .take_while(|event| !ends_interruption(event, me))
+        .filter(|event| event.client() == Some(me));
     for event in client_events.take_while(|event| !event.kind.begins_attempt()) {
         match event.kind {
             EventKind::Renewed { until } => {

@@ -275,7 +275,10 @@ impl<'a> ChainBuilder<'a> {
                 (disruption, lock) = (None, Some(release));
             }
         }
-        let ending = ending.or_else(|| self.completion(&holder, &mut lock));
+        let is_kept = matches!(lock, Some(Step { kind: StepKind::LockKept(..), .. }));
+        let ending = ending
+            .or_else(|| self.completion(&holder, &mut lock))
+            .or_else(|| ending::recovery(run, &holder).filter(|_| is_kept));
         Chain::new([disruption, lock, rival, ending], Some(index)).with_job_start(&holder)
     }
 
@@ -300,10 +303,14 @@ impl<'a> ChainBuilder<'a> {
                 )
                 | StepKind::LockEnd(_, LockEnd::Released(_)),
             ) => return None,
-            Some(StepKind::LockEnd(_, LockEnd::Expired { .. })) if is_job && is_isolated => {
-                *lock = None
-            }
             _ => {}
+        }
+        // The next job needs the lock.
+        if let StepKind::Ending(_, Ending::Completes(Some(fault))) = step.kind
+            && is_job
+            && lock.is_none()
+        {
+            *lock = holder.late_release(fault);
         }
         (is_isolated || is_job && !self.run.trace.causes.write_at(step.event)?.is_slow())
             .then_some(step)
@@ -445,7 +452,7 @@ impl<'a> ChainBuilder<'a> {
             .iter()
             .position(|tenure| tenure.span.contains(at) && tenure.client != waiter.id);
         if let Some(index) = blocking
-            && matches!(gives_up.kind, StepKind::Rival(_, Rival::StopsPolling(_)))
+            && matches!(gives_up.kind, StepKind::Rival(_, Rival::StopsPolling(..)))
         {
             let holder = self.holder(index);
             let Fate { disruption, mut lock } = holder.fate();

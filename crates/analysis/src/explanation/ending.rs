@@ -5,7 +5,7 @@ use locksim_model::engine::StepBudget;
 use locksim_model::event::{AbortReason, MessageTopic, RejectReason};
 use locksim_model::fact::AbandonReason;
 use locksim_model::protocol::Protocol;
-use locksim_model::{Event, EventKind, FaultKind, Outcome, StorageCheckKind, Time};
+use locksim_model::{AbortPolicy, Event, EventKind, FaultKind, Outcome, StorageCheckKind, Time};
 
 use super::holder::Holder;
 use super::step::{Ending, NearMissReason, Step, StepKind, StopReason, TokenPair, WriterState};
@@ -106,13 +106,18 @@ fn near_miss(run: &Run, accepted: &AcceptedWrite) -> NearMissReason {
     let next_reader = (run.reads.iter())
         .find(|read| successors().any(|next| next.read_at == Some(read.received_at)))
         .filter(|read| read.served_at >= at && read.client != write.client);
+    let profile = run.setup().profile();
+    let waits_out_lease =
+        profile.expires() && profile.loses_locks_on_restart && !run.setup().restart_delay.is_zero();
     let has_skipped = |other: &&ClientAttempt| {
         other.period == write.period && other.skipped_at.is_some_and(|skipped| skipped <= at)
     };
     if is_alone && run.lock_delays.iter().any(|delay| delay.contains(at)) {
         NearMissReason::LockDelay
-    } else if is_down && accepted.has_lease && !run.setup().restart_delay.is_zero() {
+    } else if is_down && accepted.has_lease && waits_out_lease {
         NearMissReason::RestartDelay
+    } else if run.records_jobs() {
+        NearMissReason::RecordedJob
     } else if let Some(other) = run.attempts().find(has_skipped) {
         NearMissReason::AlreadySkipped(other.id)
     } else if is_down {
@@ -135,7 +140,7 @@ pub(super) fn unguarded_write(run: &Run) -> Option<&AcceptedWrite> {
             near_miss(run, write).is_luck()
         }
     };
-    run.accepted_writes.iter().find(is_unguarded).filter(|_| !run.trace.outcome.is_protected)
+    run.accepted_writes.iter().find(is_unguarded).filter(|_| !run.is_safe_at_any_timing())
 }
 
 /// Returns the step in which a holder's only write arrives under its lock.
@@ -152,12 +157,28 @@ pub(super) fn completion(run: &Run, holder: &Holder) -> Option<Step> {
     Some(Step { event: write.event, kind: StepKind::Ending(holder.client, ending) })
 }
 
+/// Returns the step in which a holder that would otherwise have stopped reaches the service again.
+pub(super) fn recovery(run: &Run, holder: &Holder) -> Option<Step> {
+    let fault = holder.obstacle(MessageTopic::Renewal, holder.tenure.span.from)?;
+    let would_stop = run.setup().abort_policy(holder.client) > AbortPolicy::Never;
+    let has_own_limit =
+        run.setup().renewal_deadline().is_some() || holder.attempt.lease_expired_at.is_some();
+    let event = run.next_event(fault.end_event?, |event| {
+        (event.client(), event.attempt) == (Some(holder.client), Some(holder.attempt.number))
+            && matches!(event.kind, EventKind::Renewed { .. })
+    })?;
+    (would_stop && has_own_limit && fault.fault.kind != FaultKind::Pause)
+        .then_some(Step { event, kind: StepKind::Ending(holder.client, Ending::Recovers) })
+}
+
 /// Returns the step in which a holder's library acquires the lock that it has just lost.
 pub(super) fn reacquisition(run: &Run, attempt: &ClientAttempt) -> Option<Step> {
     let next = run.tenures.get(attempt.tenure? + 1)?;
     let kind = StepKind::Ending(attempt.id, Ending::Reacquires(next.span.from));
-    (next.client == attempt.id && run.is_reacquired_by_renewal(next))
-        .then_some(Step { event: next.event, kind })
+    (next.client == attempt.id
+        && next.span.from < attempt.hold_ended_at
+        && attempt.acquired_at < Some(next.span.from))
+    .then_some(Step { event: next.event, kind })
 }
 
 /// Returns the index of the event in which a holder aborts, and what stops it.
@@ -168,9 +189,7 @@ fn stop(run: &Run, attempt: &ClientAttempt) -> Option<(usize, StopReason)> {
         is_own(&event) && (event.at, event.kind) == (at, EventKind::Aborted { reason })
     })?;
     let setup = run.setup();
-    let mut abandoned = run.trace.causes.abandoned_renewals.iter();
-    let abandoned =
-        abandoned.find(|renewal| (renewal.client, renewal.attempt) == (attempt.id, attempt.number));
+    let abandoned = run.abandoned_renewal(attempt);
     // The client of a key store has no timeout other than its lease.
     let silence = if matches!(setup.profile().protocol, Protocol::Keys(_))
         && run.is_local_lease_expired(attempt.id, at)
@@ -179,7 +198,7 @@ fn stop(run: &Run, attempt: &ClientAttempt) -> Option<(usize, StopReason)> {
     } else {
         StopReason::Timeout
     };
-    let timeout = abandoned.map_or(silence, |renewal| match renewal.reason {
+    let timeout = abandoned.map_or(silence, |reason| match reason {
         AbandonReason::Deadline => StopReason::RenewalDeadline,
         AbandonReason::Errors => StopReason::Errors,
     });

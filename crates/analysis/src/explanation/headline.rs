@@ -1,8 +1,7 @@
 //! The outcome of a run, as the title of its verdict states it.
 
-use locksim_model::causes::FailedMessages;
-use locksim_model::event::{MessageTopic, Period};
-use locksim_model::{ClientId, Duration, FaultKind, OutcomeClass, Property};
+use locksim_model::event::Period;
+use locksim_model::{ClientId, Duration, OutcomeClass, Property, Target};
 
 use super::chain::{Chain, lost_clients};
 use super::downtime::Downtime;
@@ -84,6 +83,12 @@ impl Headline {
         let Some(finding) = diagnosis.decisive_finding() else {
             return match (run.accepted_writes.last(), ending) {
                 _ if diagnosis.class == OutcomeClass::Incomplete => Headline::Unknown,
+                _ if let Some(late) = run.accepted_writes.iter().find(|email| {
+                    email.write.period.is_some() && !email.has_lock && !run.is_safe_at_any_timing()
+                }) =>
+                {
+                    Headline::LateWrite(vec![late.write.client])
+                }
                 _ if run.workload().is_scheduled() => Headline::JobsDone,
                 _ if run.workload().is_leader() => Headline::of_leadership(run, downtime),
                 (Some(last), Some(Ending::Rejection(..) | Ending::Abort { .. })) => {
@@ -133,17 +138,18 @@ impl Headline {
             Property::Stuck => Headline::Stuck(clients),
             Property::MissedJob => Headline::of_missed_jobs(run),
             Property::Stepdown => {
-                let attempts = || run.attempts().filter(|attempt| clients.contains(&attempt.id));
-                let is_partition = |streak: &FailedMessages| {
-                    run.trace.causes[streak.fault].fault.kind == FaultKind::Partition
+                let mut attempts = run.attempts().filter(|attempt| clients.contains(&attempt.id));
+                let is_partitioned = |client: &ClientId| {
+                    run.setup().faults.iter().any(|fault| {
+                        fault.target == Target::Connection(*client, None)
+                            && finding.depends_on(Cause::Fault(*fault))
+                    })
                 };
-                let condition = if attempts()
+                let condition = if attempts
                     .any(|attempt| !attempt.pauses.is_empty() || !attempt.hangs.is_empty())
                 {
                     LeaderCondition::Stalled
-                } else if attempts().any(|attempt| {
-                    run.failed_messages(attempt, MessageTopic::Renewal).any(is_partition)
-                }) {
+                } else if clients.iter().all(is_partitioned) {
                     LeaderCondition::Partitioned
                 } else {
                     LeaderCondition::Healthy

@@ -252,11 +252,9 @@ pub(super) fn gives_up(run: &Run, attempt: &ClientAttempt) -> Option<Step> {
                     && observed.event < event
                     && observed.end_event.is_none_or(|end| event < end)
             });
-            Rival::StopsPolling(if is_unreachable {
-                Some(Blocker::Outage)
-            } else {
-                holder.map(Blocker::Holder)
-            })
+            let blocker =
+                if is_unreachable { Some(Blocker::Outage) } else { holder.map(Blocker::Holder) };
+            Rival::StopsPolling(blocker, at.since(attempt.requested_at?))
         }
         _ => Rival::LosesSession { is_assumed: !was_removed },
     };

@@ -116,6 +116,8 @@ pub enum LockEnd {
     DeletedBy(ClientId),
     /// The holder finished its work, and released the lock after this time.
     Released(Duration),
+    /// The holder of a finished job could release the lock only after a fault of this kind.
+    ReleasedLate(FaultKind),
     /// The holder released the lock before its write was committed.
     ReleasedEarly,
     /// The holder released the lock when it was shut down.
@@ -157,6 +159,8 @@ pub enum ExpiryCause {
     WriteInFlight,
     /// A renewal fails because of a fault of this kind, and no other follows in time.
     NoRetry(FaultKind),
+    /// The holder has given up on its lock, and no longer renews it.
+    GivenUp,
     /// No renewal fails, but the next one comes too late.
     SlowRenewal,
     /// The holder has crashed.
@@ -258,8 +262,8 @@ pub enum Rival {
         /// The consequence.
         missed: Missed,
     },
-    /// It has no attempts or time left to acquire the lock.
-    StopsPolling(Option<Blocker>),
+    /// It has no attempts or time left to acquire the lock, after waiting this long.
+    StopsPolling(Option<Blocker>, Duration),
     /// It stops waiting because its session has ended.
     LosesSession {
         /// Whether its library only assumes that, so its entry stays in the queue.
@@ -382,6 +386,8 @@ pub enum Ending {
     HarmlessWrite(WriterState, NearMissReason),
     /// It writes under a valid lock, even if a fault of this kind then keeps it from releasing.
     Completes(Option<FaultKind>),
+    /// A retry of its failed renewal succeeds before it would have stopped.
+    Recovers,
     /// Its library acquires the lost lock again at this time, before any other client has.
     Reacquires(Time),
     /// It keeps working beside the next holder.
@@ -424,6 +430,8 @@ pub enum NearMissReason {
     ServerDown,
     /// It arrives within its lease, which a server that has lost the lock waits out.
     RestartDelay,
+    /// The lock records that the job has run, even after its lease.
+    RecordedJob,
     /// This client happens to have skipped the job already.
     AlreadySkipped(ClientId),
     /// It happens to arrive before this next holder reads.
@@ -455,7 +463,9 @@ impl NearMissReason {
     /// Returns whether only timing, and no mechanism, makes the write harmless.
     pub fn is_luck(self) -> bool {
         match self {
-            NearMissReason::LockDelay | NearMissReason::RestartDelay => false,
+            NearMissReason::LockDelay
+            | NearMissReason::RestartDelay
+            | NearMissReason::RecordedJob => false,
             NearMissReason::ServerDown
             | NearMissReason::AlreadySkipped(_)
             | NearMissReason::BeforeRead(_)
@@ -558,7 +568,7 @@ impl Step {
             | StepKind::LockKept(_, Protection::MinimumHold) => &[name::HOLD],
             StepKind::LockStuck(_, Protection::NoExpiry) => &[name::LEASE],
             StepKind::LockStuck(_, Protection::Renewal | Protection::Leaked) => &[name::RENEW],
-            StepKind::Rival(_, Rival::StopsPolling(_)) => &[name::TRIES, name::MAX_WAIT],
+            StepKind::Rival(_, Rival::StopsPolling(..)) => &[name::TRIES, name::MAX_WAIT],
             StepKind::Rival(
                 _,
                 Rival::Takeover(Takeover {

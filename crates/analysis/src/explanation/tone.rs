@@ -30,7 +30,7 @@ impl Tone {
         chain: &Chain,
         notes: &[Note],
     ) -> Option<Tone> {
-        let has_lucky_step = chain.has(StepKind::is_luck) && !run.trace.outcome.is_protected;
+        let has_lucky_step = chain.has(StepKind::is_luck) && !run.is_safe_at_any_timing();
         Some(match run.trace.outcome.class() {
             OutcomeClass::Incomplete => return None,
             class if class.is_violation() && !headline.is_justified_stepdown() => Tone::Failure,

@@ -2,8 +2,8 @@
 
 use locksim_model::causes::{EndingFault, FailedMessages, ObservedFault, SentWrite};
 use locksim_model::event::{LockEndReason, MessageTopic};
-use locksim_model::fact::MessageFate;
-use locksim_model::{ClientId, Duration, EventKind, Route, Target, Time};
+use locksim_model::fact::{AbandonReason, LeaseOrigin, MessageFate};
+use locksim_model::{ClientId, Duration, EventKind, Interval, Route, Target, Time};
 
 use super::Run;
 use super::types::{
@@ -87,6 +87,19 @@ impl Run {
         };
         let until = fault.span.to.min(client.hold_ended_at).min(self.end);
         (streak.first + MIN_FAILURE_DURATION < until).then_some((streak.first, cause?))
+    }
+
+    /// Returns whether a renewal that `client` sends during `span` reaches the service within it.
+    pub(crate) fn renews_during(&self, client: ClientId, span: Interval) -> bool {
+        let origin = self.trace.causes.period_at(client, span.to).map(|period| period.lease.origin);
+        matches!(origin, Some(LeaseOrigin::Renewal(sent)) if span.from < sent)
+    }
+
+    /// Returns why the library of an attempt has stopped retrying a renewal, if it has.
+    pub(crate) fn abandoned_renewal(&self, attempt: &ClientAttempt) -> Option<AbandonReason> {
+        let mut all = self.trace.causes.abandoned_renewals.iter();
+        all.find(|renewal| (renewal.client, renewal.attempt) == (attempt.id, attempt.number))
+            .map(|renewal| renewal.reason)
     }
 
     /// Returns whether a client's lease cannot expire at `at`, because the service restarts it once

@@ -20,7 +20,8 @@ use locksim_model::causes::SentWrite;
 use locksim_model::event::{LockEndReason, Token, Write};
 use locksim_model::property::Proof;
 use locksim_model::{
-    ClientId, Event, EventKind, Property, Setup, StorageCheckKind, Time, Trace, WorkloadKind,
+    ClientId, Event, EventKind, FaultKind, Property, Setup, StorageCheckKind, Time, Trace,
+    WorkloadKind,
 };
 use locksim_params::{Params, Resolved};
 pub use progress::ScheduledJob;
@@ -212,6 +213,27 @@ impl Run {
         matches: impl Fn(&Event) -> bool,
     ) -> Option<usize> {
         Some(from + self.trace.events.get(from..)?.iter().position(matches)?)
+    }
+
+    /// Returns whether the lock records each job that has run, and no fault has erased that record.
+    pub(crate) fn records_jobs(&self) -> bool {
+        let erases = |kind| {
+            [
+                FaultKind::Restart,
+                FaultKind::Failover,
+                FaultKind::SplitBrain,
+                FaultKind::StateLossOutage,
+            ]
+            .contains(&kind)
+        };
+        self.workload().is_scheduled()
+            && self.setup().profile().is_once_per_period()
+            && !self.trace.causes.faults.iter().any(|observed| erases(observed.fault.kind))
+    }
+
+    /// Returns whether something other than the lease rules out a lost update or a duplicate.
+    pub fn is_safe_at_any_timing(&self) -> bool {
+        self.trace.outcome.is_protected || self.records_jobs()
     }
 
     /// Returns the number of lock servers, or `None` if there is only one.

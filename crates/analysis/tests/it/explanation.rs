@@ -62,7 +62,7 @@ fn describes(step: &StepKind, event: &Event) -> bool {
             (Rival::UnusedGrant, E::Granted { client: granted, .. }) => granted == client,
             (Rival::AwaitsRelease(_) | Rival::Takeover(_), E::Acquired { .. })
             | (Rival::Skips { .. }, E::JobSkipped { .. })
-            | (Rival::StopsPolling(_), E::Aborted { reason: AbortReason::AttemptsExhausted })
+            | (Rival::StopsPolling(..), E::Aborted { reason: AbortReason::AttemptsExhausted })
             | (Rival::LosesSession { .. }, E::Aborted { reason: AbortReason::SessionEnded })
             | (Rival::WaitsForever, E::LockRequested) => is_by(client),
             _ => false,
@@ -78,6 +78,7 @@ fn describes(step: &StepKind, event: &Event) -> bool {
             | (Ending::Rejection(..), E::WriteRejected { write, .. }) => write.client == client,
             (Ending::Reacquires(_), E::Granted { client: granted, .. }) => granted == client,
             (Ending::KeepsWorking { .. }, E::Resumed | E::WriteSent { .. } | E::Aborted { .. })
+            | (Ending::Recovers, E::Renewed { .. })
             | (Ending::Abort { .. }, E::Aborted { .. }) => is_by(client),
             _ => false,
         },
@@ -125,7 +126,7 @@ fn ends_by(end: LockEnd, reason: LockEndReason) -> bool {
         ConnectionClosed | KeepaliveTimeout => reason == R::Disconnected,
         ConnectionReused => reason == R::ConnectionReused,
         DeletedBy(by) => reason == R::Deleted { by },
-        Released(_) | ReleasedEarly | ReleasedAtShutdown | HoldOverByClock(_) => {
+        Released(_) | ReleasedLate(_) | ReleasedEarly | ReleasedAtShutdown | HoldOverByClock(_) => {
             reason == R::Released
         }
     }

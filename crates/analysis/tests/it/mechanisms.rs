@@ -54,6 +54,8 @@ const WRITTEN: &[&str] = &[
     "service=redlock&scenario=failover&restart=delayed",
     "service=kubernetes&scenario=revoke&lease=15&work=5",
     "scenario=custom&faults=leak:A:0",
+    "service=redis&workload=cron&once=on&starts=0,6",
+    "service=shedlock&workload=leader&scenario=custom&faults=delay:storage-A:0.3:20,pause:A:2:3",
     "library=redis-py&lease=10&retry=8000&scenario=crash",
     "service=postgres&scenario=crash&pool=transaction&starts=0,2&seed=2",
     "service=postgres&scenario=crash&pool=transaction&starts=0,2&seed=3",
@@ -190,7 +192,7 @@ fn quick_restart(params: &mut Params) {
 }
 
 fn longer_faults(params: &mut Params) {
-    params.faults = params.faults.filter_map(|_, fault| Some(fault.with_amount(seconds(100))));
+    params.faults = params.faults.filter_map(|_, fault| Some(fault.with_amount(seconds(1_000))));
 }
 
 fn on_redis(params: &mut Params) {
@@ -288,6 +290,7 @@ claims! {
         longer_lease(),
         with(no_faults, keeps_lock_longer),
     ],
+    S::LockEnd(_, Expired { cause: GivenUp, .. }) => [with(no_faults, is_kept)],
     S::LockEnd(_, Expired { cause: SlowRenewal, .. }) => [
         longer_lease(),
         with(|params| params.interval = Some(seconds(1)), keeps_lock_longer),
@@ -360,6 +363,7 @@ claims! {
         with(|params| params.hold = seconds(9), ends_later)
             .only(|run| run.params().work < seconds(8)),
     ],
+    S::LockEnd(_, ReleasedLate(_)) => [with(no_faults, ends_sooner)],
     S::LockEnd(_, ReleasedEarly) => [
         with(|params| params.unlock = ReleaseTiming::AfterWriteConfirmed, ends_later).hits(50),
     ],
@@ -471,7 +475,7 @@ claims! {
         with(|params| params.starts = params.starts.with(B, seconds(30)), shortens_wait)
             .only(|run| run.params().scenario == Scenario::Normal && !run.setup().profile().is_pooled()),
     ],
-    S::Rival(_, Rival::StopsPolling(_)) => [
+    S::Rival(_, Rival::StopsPolling(..)) => [
         with(|params| params.tries = None, |trial| trial.changed.trace.outcome.dropped.is_empty()).hits(10),
     ],
     S::Rival(_, Rival::LosesSession { .. }) => [
@@ -513,7 +517,19 @@ claims! {
     S::Ending(_, Ending::HarmlessWrite(_, NearMissReason::RestartDelay)) => [
         with(quick_restart, loses_update),
     ],
-    S::Ending(_, Ending::HarmlessWrite(..) | Ending::Reacquires(_)) => [
+    S::Ending(_, Ending::HarmlessWrite(_, NearMissReason::RecordedJob)) => [
+        with(|params| params.once = false, |trial| trial.changed.trace.outcome.duplicates > 0),
+    ],
+    S::Ending(_, Ending::Recovers) => [
+        with(longer_faults, |trial| trial.changed.first_attempt(A).aborted.is_some())
+            .only(|run| run.workload().is_leader() && run.params().scenario == Scenario::Outage),
+    ],
+    S::Ending(_, Ending::Reacquires(_) | Ending::HarmlessWrite(_,
+        NearMissReason::ServerDown
+        | NearMissReason::AlreadySkipped(_)
+        | NearMissReason::BeforeRead(_)
+        | NearMissReason::NoConflict
+    )) => [
         inherent("it is luck, and no mechanism"),
     ],
     S::Ending(_, Ending::Abort { reason: StopReason::RenewalDeadline, has_lock: true }) => [

@@ -82,7 +82,7 @@ fn text_output_ends_with_command_to_reproduce_counterexample() {
 
 #[test]
 fn counterexample_is_explained() {
-    let output = stdout_of(&["search", "storage=fencing", "--faults", "2"]);
+    let output = stdout_of("search", &["storage=fencing", "--faults", "2"]);
     assert!(
         output.contains("write is lost. [failure]")
             && output.contains("Storage has not seen 34 yet"),

@@ -33,7 +33,7 @@ pub fn describe_assumption(assumption: Assumption) -> String {
             "Consul waits twice the lease, although it guarantees only one."
         }
         Assumption::OwnRetryLoop => {
-            "a client’s own code retries until it has the lock, because ShedLock never waits."
+            "a client’s own code retries the lock, because ShedLock never waits."
         }
         Assumption::RetriesAfterError => {
             "a waiter calls Lock() in a loop, because Consul’s Go client returns the error."

@@ -40,7 +40,7 @@ impl SearchSummary {
             added_faults(base, result).map(|fault| describe_fault(fault, base)).collect();
         let description = match answer {
             SearchAnswer::Yes if !added.is_empty() => {
-                format!("{violation} if {}.", added.join(", and "))
+                format!("{}. As a result, {violation}.", added.join("; "))
             }
             SearchAnswer::Yes if omits_scenario_faults(run) => {
                 format!("{violation} with no added faults, even without the scenario’s own faults.")
@@ -293,12 +293,12 @@ mod tests {
     fn violation_lists_faults_and_has_counterexample() {
         let summary = summarize("renew=off", "overwritten:1:delay");
         assert!(
-            summary.description.contains("if A’s write is delayed by 5"),
+            summary.description.starts_with("A’s write is delayed by 5"),
             "{}",
             summary.description
         );
         assert!(
-            summary.description.starts_with("a late write overwrites newer data"),
+            summary.description.ends_with("a late write overwrites newer data."),
             "{}",
             summary.description
         );

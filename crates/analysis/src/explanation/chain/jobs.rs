@@ -7,7 +7,9 @@ use locksim_model::event::{MessageTopic, Period, SkipReason};
 use super::{Chain, ChainBuilder, fault_step};
 use crate::explanation::holder::{Fate, Holder};
 use crate::explanation::rival;
-use crate::explanation::step::{Disruption, Ending, Missed, Progress, Rival, Step, StepKind};
+use crate::explanation::step::{
+    Blocker, Disruption, Ending, Missed, Progress, Rival, Step, StepKind,
+};
 use crate::run::{ScheduledJob, Tenure};
 
 impl Chain {
@@ -23,7 +25,15 @@ impl Chain {
             self.steps
                 .retain(|step| !matches!(step.kind, StepKind::Ending(_, Ending::Completes(None))));
         }
-        if begins_with_rival && self.steps.len() < Chain::MAX_STEPS {
+        self.with_first_step(begins_with_rival.then_some(start))
+    }
+
+    /// Inserts the start of a job, if there is room.
+    fn with_first_step(mut self, start: Option<Step>) -> Chain {
+        if let Some(start) = start.filter(|start| {
+            self.steps.len() < Chain::MAX_STEPS
+                && self.steps.iter().all(|step| start.event < step.event)
+        }) {
             for step in &mut self.steps {
                 if let StepKind::Disruption(
                     _,
@@ -83,12 +93,18 @@ impl ChainBuilder<'_> {
     /// Explains a job for which no client acquires the lock.
     fn unstarted_job(&self, job: Period, skip: Step) -> Option<Chain> {
         let run = self.run;
-        let is_unreachable = matches!(
-            skip.kind,
-            StepKind::Rival(_, Rival::Skips { reason: SkipReason::ServiceUnavailable, .. })
-        );
-        let request = run.failed_messages(run.attempt_of(skip.event), MessageTopic::Request).next();
-        if let Some(request) = request.filter(|_| is_unreachable) {
+        let failed = |topic| run.failed_messages(run.attempt_of(skip.event), topic).next();
+        let (request, job) = match skip.kind {
+            StepKind::Rival(
+                _,
+                Rival::Skips { reason: SkipReason::ServiceUnavailable, period, .. },
+            ) => (failed(MessageTopic::Request), period),
+            StepKind::Rival(_, Rival::Skips { blocker: Some(Blocker::OwnRelease), period, .. }) => {
+                (failed(MessageTopic::Release), period)
+            }
+            _ => (None, job),
+        };
+        if let Some(request) = request {
             let is_skip = |event: &usize| matches!(run.trace.events[*event].kind, EventKind::JobSkipped { period, .. } if period == job);
             let skips: Vec<usize> =
                 (0..run.trace.events.len()).filter(is_skip).take(Chain::MAX_STEPS - 1).collect();
@@ -107,7 +123,13 @@ impl ChainBuilder<'_> {
         else {
             return self.waiter(skip, None);
         };
-        let Fate { disruption, lock } = self.holder(index).fate();
-        Some(Chain::new([disruption, lock, Some(skip)], Some(index)))
+        let holder = self.holder(index);
+        let Fate { disruption, lock } = holder.fate();
+        // The holder runs an earlier job than the one that is missed.
+
+        Some(
+            Chain::new([disruption, lock, Some(skip)], Some(index))
+                .with_first_step(holder.job_start()),
+        )
     }
 }

@@ -1,8 +1,10 @@
 //! Explains why a lock ended before its holder was done with it, or without a release.
 
-use locksim_model::causes::{EndingFault, LeasePeriod, LockEndCause, ObservedFault, SentWrite};
+use locksim_model::causes::{
+    EndingFault, FaultId, LeasePeriod, LockEndCause, ObservedFault, SentWrite,
+};
 use locksim_model::event::{LockEndReason, MessageTopic};
-use locksim_model::{EventKind, FaultKind, RenewalPolicy, Route, Target};
+use locksim_model::{Event, EventKind, Fault, FaultKind, RenewalPolicy, Route, Target};
 
 use super::{Fate, Holder};
 use crate::explanation::step::{Disruption, ExpiryCause, ExpiryTimer, LockEnd, Step, StepKind};
@@ -102,6 +104,12 @@ impl Holder<'_> {
         let has_stopped = stopped_at <= self.tenure.span.to
             && (period.restarted_by.is_some()
                 || !run.is_local_lease_expired(self.client, stopped_at));
+        let gives_up = |event: &Event| {
+            event.client() == Some(self.client)
+                && event.at < period.until
+                && matches!(event.kind, EventKind::LossDetected { .. } | EventKind::Aborted { .. })
+        };
+        let has_given_up = run.next_event(self.tenure.event, gives_up).is_some();
         let renews = match self.renewal_policy() {
             RenewalPolicy::Always => true,
             RenewalPolicy::UntilWrite => {
@@ -112,7 +120,14 @@ impl Holder<'_> {
         let (disruption, cause) = match failure {
             _ if has_stopped || !self.is_used() => self.abandonment(period, failure),
             _ if !renews => self.overrun(period),
-            Some(fault) => (Some(self.disruption(fault, true)), self.silence(fault, period)),
+            Some(fault) => (
+                Some(self.disruption(fault, self.stops_renewals(fault))),
+                self.silence(fault, period),
+            ),
+            None if has_given_up => (
+                self.caused_by(self.obstacle(MessageTopic::Renewal, self.tenure.span.from)),
+                ExpiryCause::GivenUp,
+            ),
             None => (self.long_work(), ExpiryCause::SlowRenewal),
         };
         let own_keys =
@@ -123,14 +138,20 @@ impl Holder<'_> {
         let expired = own_keys
             .take(self.tenure.server_count)
             .filter(|reason| *reason == LockEndReason::Expired);
+        // To every other client, a split brain is a failover.
+        let kind_of = |id: FaultId| match causes[id].fault {
+            Fault { kind: FaultKind::SplitBrain, target, .. }
+                if target.client() != end.claimant =>
+            {
+                FaultKind::Failover
+            }
+            fault => fault.kind,
+        };
         let timer = ExpiryTimer {
             waiter: end
                 .claimant
                 .filter(|_| run.setup().profile().is_timed_by_waiters() && end.outage.is_none()),
-            restarted_by: period
-                .restarted_by
-                .filter(|_| end.outage.is_none())
-                .map(|id| causes[id].fault.kind),
+            restarted_by: period.restarted_by.filter(|_| end.outage.is_none()).map(kind_of),
             is_in_outage: end.outage.is_some(),
             on_all_servers: run.multi_server_count() == Some(expired.count()),
         };
@@ -188,7 +209,7 @@ impl Holder<'_> {
     /// Returns why `fault`, which stops the holder's renewals, lets `period` pass.
     fn silence(&self, fault: &ObservedFault, period: LeasePeriod) -> ExpiryCause {
         let (kind, span) = (fault.fault.kind, fault.span);
-        if span.duration() >= self.run.setup().granted_lease() {
+        if span.duration() >= self.run.setup().granted_lease() || fault.topic.is_some() {
             ExpiryCause::Silenced(kind)
         } else if span.contains(period.until) {
             ExpiryCause::Remainder(kind, period.until.since(span.from))

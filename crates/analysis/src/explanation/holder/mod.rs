@@ -97,8 +97,8 @@ impl<'a> Holder<'a> {
         self.faults.iter().find(|fault| fault.id == id).unwrap_or(&self.run.trace.causes[id])
     }
 
-    /// Returns the most likely culprit among the faults that make messages on `topic` fail from `since`
-    /// on, while the tenure lasts. A server that does not end the tenure is ignored.
+    /// Returns the fault that is the last to end among those that make messages on `topic` fail from
+    /// `since` on, while the tenure lasts. A server that does not end the tenure is ignored.
     pub fn obstacle(&self, topic: MessageTopic, since: Time) -> Option<&ObservedFault> {
         let deciding = self.tenure.end.and_then(|end| Some(end.period?.lease.server));
         let matters = |streak: &&FailedMessages| {
@@ -106,22 +106,17 @@ impl<'a> Holder<'a> {
                 && streak.first <= self.tenure.span.to
                 && streak.header.route.server().is_none_or(|server| Some(server) == deciding)
         };
-        let culprits: Vec<FaultId> = self
-            .run
-            .failed_messages(self.attempt, topic)
-            .filter(matters)
-            .map(|streak| streak.fault)
-            .collect();
-        self.faults
-            .iter()
-            .find(|fault| culprits.contains(&fault.id))
-            .or(culprits.first().map(|id| self.fault(*id)))
+        let streaks = self.run.failed_messages(self.attempt, topic).filter(matters);
+        streaks.map(|streak| self.fault(streak.fault)).max_by_key(|fault| {
+            (fault.span.to.min(self.tenure.span.to), std::cmp::Reverse(fault.event))
+        })
     }
 
-    /// Returns whether `fault` makes a renewal of the lease fail.
+    /// Returns whether `fault` keeps the holder from renewing, as opposed to hitting one message.
     fn stops_renewals(&self, fault: &ObservedFault) -> bool {
         let mut streaks = self.run.failed_messages(self.attempt, MessageTopic::Renewal);
-        self.run.setup().profile().expires()
+        fault.topic.is_none()
+            && self.run.setup().profile().expires()
             && streaks.any(|streak| {
                 streak.fault == fault.id
                     && streak.header.route.server().is_none()
@@ -137,6 +132,11 @@ impl<'a> Holder<'a> {
                 && std::ptr::eq(self.run.attempt_of(observed.event), self.attempt)
                 && observed.span.from <= self.attempt.hold_ended_at
         }))
+    }
+
+    /// Returns the step for a release that gets through after a fault of the given kind.
+    pub fn late_release(&self, fault: FaultKind) -> Option<Step> {
+        self.release().and(self.ended(None, LockEnd::ReleasedLate(fault)).lock)
     }
 
     /// Returns the step in which the holder starts its job.

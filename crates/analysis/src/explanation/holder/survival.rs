@@ -44,9 +44,10 @@ impl Holder<'_> {
                     disruption.map(|step| self.with_lease_left(step, run.trace.events[expiry].at))
             }
             // A renewal that is merely postponed decides nothing.
-            Some((_, Protection::LongerLease { kind: FaultKind::Pause, .. }))
-                if self.attempt.aborted.is_none() =>
-            {
+            Some((
+                _,
+                Protection::LongerLease { kind: FaultKind::Pause, .. } | Protection::Renewal,
+            )) if self.attempt.aborted.is_none() && fault.is_some() => {
                 disruption = self.caused_by(fault)
             }
             _ => {}
@@ -113,7 +114,8 @@ impl Holder<'_> {
         }
         let renewal = own_event(start, is_renewal);
         let stalls_only_work = |observed: &ObservedFault| {
-            self.renewal_policy() == RenewalPolicy::Always
+            (self.renewal_policy() == RenewalPolicy::Always
+                || run.renews_during(self.client, observed.span))
                 && (observed.fault.kind == FaultKind::Hang
                     || observed.fault.target.writer().is_some())
         };

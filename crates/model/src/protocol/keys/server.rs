@@ -324,6 +324,11 @@ impl KeyService {
             }
             self.delete_key(PRIMARY, LockEndReason::StateLost, context);
         }
+        if let Some((old, new)) = old_key.zip(key)
+            && new.expires_at < old.expires_at
+        {
+            context.report(Fact::LeaseRolledBack(new.expires_at));
+        }
         self.next_token = replicated.next_token;
         self.restore_key(PRIMARY, key, context);
         if was_down {

@@ -16,7 +16,7 @@ pub fn describe_omission(omission: OmissionKind, trace: &Trace) -> String {
             format!("Job {first} is missed: its email never arrives.")
         }
         OmissionKind::Jobs { first, last } => format!(
-            "Job {first} is missed, and so is every job up to job {last}: their emails never arrive."
+            "Job {first} is missed, as every job up to job {last} will be: their emails never arrive."
         ),
     }
 }

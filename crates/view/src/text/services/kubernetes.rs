@@ -1,6 +1,7 @@
 //! Kubernetes-specific text.
 
 use super::{ElectionText, MechanismText, ServiceText};
+use crate::text::precision::format_exact;
 
 pub static TEXT: ServiceText = ServiceText {
     name: "Kubernetes",
@@ -20,7 +21,7 @@ pub static TEXT: ServiceText = ServiceText {
         failover: "the etcd cluster behind Kubernetes loses its leader",
         replication: "a majority of etcd’s servers stored the Lease before the API server replied",
         late_expiry: Some("no other client has taken it over yet"),
-        expiry: super::lease_expires,
+        expiry: |lease| format!("the Lease goes unchanged for {}", format_exact(lease)),
     },
     election: Some(ElectionText {
         leader_lost: "The etcd cluster behind Kubernetes loses its leader, so requests go unanswered.",

@@ -27,7 +27,7 @@ impl VerdictWriter<'_> {
                 ", and only luck prevents a duplicate"
             }
             (Some(Tone::Luck), _) => ", and only luck prevents a lost write",
-            (Some(Tone::Safe), LateWrite(_)) => ", but nobody else could have acquired it",
+            (Some(Tone::Safe), LateWrite(_)) => ", but nobody else could have run the job",
             (Some(Tone::Safe), NoLeader(_) | NoProgress(_)) => ", but nothing is lost",
             (Some(Tone::Safe | Tone::Failure) | None, _) => "",
         };
@@ -55,7 +55,11 @@ impl VerdictWriter<'_> {
                 format!("{} the lock at the same time", clients_do(clients, "hold"))
             }
             Headline::LateWrite(clients) if workload.is_scheduled() => {
-                format!("{} an email without the lock", clients_do(clients, "send"))
+                format!(
+                    "{} {} without the lock",
+                    join_possessives(clients),
+                    if clients.len() > 1 { "emails arrive" } else { "email arrives" }
+                )
             }
             Headline::LateWrite(clients) => format!("{} late", clients_do(clients, "write")),
             Headline::SavedByLockDelay => "Nothing is lost, thanks to the lock-delay".into(),

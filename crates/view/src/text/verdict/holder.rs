@@ -286,6 +286,10 @@ impl VerdictWriter<'_> {
                     format_approx(held)
                 )
             }
+            LockEnd::ReleasedLate(fault) => format!(
+                "{holder} keeps retrying its release, which gets through after the {}, in time for the next job",
+                fault_noun(fault)
+            ),
             LockEnd::ReleasedEarly => {
                 format!("{holder} releases the lock before its write is committed")
             }
@@ -314,6 +318,7 @@ impl VerdictWriter<'_> {
         let restart = timer.restarted_by.map(fault_noun).map(|fault| match timer.waiter {
  Some(waiter) => format!("{waiter} sees the last renewal only after the {fault}, and counts {lease} from then"),
  None => format!("{service} restarts every lease after the {fault}, so the lock stays held until {expires}"), });
+        let is_in_time = self.run.workload().is_scheduled() && self.run.trace.outcome.missed == 0;
         let is_silent = matches!(
             cause,
             ExpiryCause::Dead | ExpiryCause::Silenced(FaultKind::Pause | FaultKind::Partition)
@@ -357,6 +362,9 @@ impl VerdictWriter<'_> {
                 ),
                 SO,
             ),
+            ExpiryCause::GivenUp => {
+                (format!("{holder} has given up on the lock and no longer renews it"), SO)
+            }
             ExpiryCause::SlowRenewal => {
                 (format!("{holder}’s next renewal would come too late"), SO)
             }
@@ -381,6 +389,10 @@ impl VerdictWriter<'_> {
             ExpiryCause::NotReleased => {
                 (format!("{holder} does not release the lock"), ", so it stays held until")
             }
+            ExpiryCause::ReleaseLost if is_in_time => (
+                format!("{holder}’s release never gets through"),
+                ", but in time for the next job,",
+            ),
             ExpiryCause::ReleaseLost if timer.is_in_outage => (
                 format!("{holder}’s release never gets through"),
                 ", but that delays nobody: during the outage,",

@@ -138,9 +138,9 @@ impl VerdictWriter<'_> {
         if self.run.workload().is_scheduled() { "email" } else { "write" }
     }
 
-    /// Returns the words that mark a step as lucky, unless the storage check makes luck unnecessary.
+    /// Returns the words that mark a step as lucky, unless a safeguard makes luck unnecessary.
     fn by_luck(&self) -> &'static str {
-        if self.run.trace.outcome.is_protected { "" } else { "by luck, " }
+        if self.run.is_safe_at_any_timing() { "" } else { "by luck, " }
     }
 
     fn step(&self, kind: &StepKind) -> String {

@@ -82,7 +82,7 @@ impl VerdictWriter<'_> {
             Note::LuckyTiming if is_job => "this time, no email arrives twice".into(),
             Note::LuckyTiming => "this time, no writes collide".into(),
             Note::UnguardedWrite(client) => format!(
-                "{client}’s {} arrives late, after its lease has ended, but happens to collide with no other",
+                "{client}’s {} arrives late, when {client} can no longer rely on the lock, but happens to collide with no other",
                 self.write_noun()
             ),
             Note::SparedWaiter { writer, lateness, waiter } => format!(

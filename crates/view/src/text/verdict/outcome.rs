@@ -73,10 +73,13 @@ impl VerdictWriter<'_> {
                     }
                 }
             }
-            Rival::StopsPolling(blocker) => {
+            Rival::StopsPolling(blocker, wait) => {
                 let effort = match (profile.max_wait(), profile.max_attempts()) {
                     (None, Some(1)) => " after one attempt".into(),
-                    (None, Some(attempts)) => format!(" after {attempts} attempts"),
+                    (None, Some(attempts)) => format!(
+                        " after {attempts} attempts, which take only {}",
+                        format_approx(wait)
+                    ),
                     (Some(wait), None) => format!(" after {}", format_duration(wait)),
                     _ => String::new(),
                 };
@@ -189,7 +192,9 @@ impl VerdictWriter<'_> {
             }
             (Some(TakeoverDelay::Outage), None) => format!("once {backend} is back, {client}"),
             (Some(TakeoverDelay::Outage), Some(wait)) => {
-                format!("{client} can do nothing until {backend} is back. After waiting {wait}, it")
+                format!(
+                    "{client} can do nothing until {backend} is back, and notices that only at its next retry. After waiting {wait}, it"
+                )
             }
             (Some(TakeoverDelay::BlockedRelease), None) => {
                 format!("once {backend} is back, the release gets through, and {client}")
@@ -229,7 +234,15 @@ impl VerdictWriter<'_> {
                 };
                 format!("{}. {check}", self.acts(client, writer, "sends the email too"))
             }
-            Ending::HarmlessWrite(writer, reason) => self.harmless_write(client, writer, reason),
+            Ending::HarmlessWrite(writer, reason) => {
+                let is_fenced = self.setup.check.kind() == StorageCheckKind::Fencing;
+                self.harmless_write(client, writer, reason)
+                    + if is_fenced {
+                        ". Its token passes, because no higher one has arrived"
+                    } else {
+                        ""
+                    }
+            }
             Ending::Completes(None) => {
                 format!("{client} sends the email while it holds the lock")
             }
@@ -253,6 +266,15 @@ impl VerdictWriter<'_> {
                 };
                 format!("{success}. Only its release is stuck")
             }
+            Ending::Recovers => match self.setup.renewal_deadline() {
+                Some(deadline) => format!(
+                    "{client} does not stop, because a retry succeeds within its {} deadline",
+                    format_duration(deadline)
+                ),
+                None => format!(
+                    "{client} does not stop, because it renews before its library gives up on the session"
+                ),
+            },
             Ending::Reacquires(at) => format!(
                 "{}no other client takes the lock, so {client}’s library acquires it again when it renews at {}, without telling {client}",
                 self.by_luck(),
@@ -368,6 +390,9 @@ impl VerdictWriter<'_> {
             NearMissReason::RestartDelay => format!(
                 "{write}, but nobody else can acquire it, because the server stays down for a whole lease"
             ),
+            NearMissReason::RecordedJob => {
+                format!("{write}, but the job’s own key keeps other clients from running it again")
+            }
             NearMissReason::AlreadySkipped(other) => {
                 format!("{write}, but {luck}{other} has already skipped this job")
             }

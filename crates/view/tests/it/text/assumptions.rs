@@ -21,7 +21,11 @@ fn delayed_write_assumes_that_renewals_stop() {
 
 #[test]
 fn assumption_that_a_library_overrides_is_not_named() {
-    assert_explains("library=curator&scenario=delay&lease=10&pause=25", &["renews"], &["assumes"]);
+    assert_explains(
+        "library=curator&scenario=delay&lease=10&pause=25",
+        &["renewing"],
+        &["assumes"],
+    );
 }
 
 #[test]

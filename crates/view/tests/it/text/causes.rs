@@ -219,6 +219,128 @@ fn log_gives_consul_no_queue() {
     assert_logs("service=consul&lease=15&scenario=normal", &["B finds the lock taken"], &["queue"]);
 }
 
+#[test]
+fn late_reply_does_not_stop_renewals() {
+    assert_explains(
+        "workload=leader&scenario=custom&faults=delay:service-A:1:3",
+        &["is delayed"],
+        &["cannot renew"],
+    );
+}
+
+#[test]
+fn unrelated_partition_does_not_justify_a_stepdown() {
+    assert_explains(
+        "workload=leader&service=kubernetes&lease=15&scenario=custom&faults=partition:A-service:1:2,outage:service:30:14",
+        &["[failure]"],
+        &["partition"],
+    );
+}
+
+#[test]
+fn key_that_a_renewal_recreates_is_luck() {
+    assert_explains(
+        "service=redis&scenario=failover&renew=on&extend=naive&work=3&starts=0,2.5",
+        &["[luck]"],
+        &[],
+    );
+}
+
+#[test]
+fn restart_delay_does_not_protect_a_lock_without_a_lease() {
+    assert_explains(
+        "service=postgres&scenario=outage&outage-mode=forget&restart=delayed",
+        &["[luck]"],
+        &["whole lease"],
+    );
+}
+
+#[test]
+fn split_brain_of_another_client_is_a_failover() {
+    assert_explains("scenario=custom&faults=crash:A:0.3,split:B:1:1", &["after the failover"], &[]);
+}
+
+#[test]
+fn key_per_job_is_not_luck() {
+    assert_explains(
+        "service=redis&workload=cron&once=on&starts=0,6",
+        &["[safe]", "own key"],
+        &["luck"],
+    );
+}
+
+#[test]
+fn expiry_is_blamed_on_the_fault_that_stops_the_last_renewal() {
+    assert_explains(
+        "scenario=custom&work=20&faults=pause:A:1:3,partition:A-service:3.9:2.5",
+        &["when the partition begins"],
+        &["does not renew"],
+    );
+}
+
+#[test]
+fn library_that_has_given_up_is_not_said_to_renew_late() {
+    assert_explains(
+        "service=kubernetes&workload=leader&scenario=custom&faults=outage:service:work:3,hang:A:work",
+        &["is down"],
+        &["too late"],
+    );
+}
+
+#[test]
+fn holder_of_an_earlier_job_is_introduced_as_such() {
+    assert_explains(
+        "service=zookeeper&workload=cron&every=5&scenario=custom&faults=delay:A-storage:work:8",
+        &["Job 2", "starts job 1", "skips job 2"],
+        &[],
+    );
+}
+
+#[test]
+fn outdated_replica_outweighs_a_tiny_clock_jump() {
+    assert_explains(
+        "service=redis&scenario=custom&renew=on&work=20&lag=3000&faults=failover:service:6,jump:redis1:6.1:0.001,pause:A:5.5:4",
+        &["missed A’s renewals"],
+        &["wall clock"],
+    );
+}
+
+#[test]
+fn delayed_email_is_not_said_to_be_sent_without_the_lock() {
+    assert_explains(
+        "service=redis&workload=cron&scenario=delay",
+        &["A’s email arrives without the lock"],
+        &["sends an email without"],
+    );
+}
+
+#[test]
+fn renewal_after_a_reconnect_is_what_keeps_the_lock() {
+    assert_explains(
+        "library=curator&scenario=delay&lease=30&pause=29",
+        &["from renewing"],
+        &["outlasts"],
+    );
+}
+
+#[test]
+fn leader_survives_an_outage_only_within_its_deadline() {
+    assert_explains(
+        "library=client-go&scenario=outage&pause=6",
+        &["within its 10 s deadline"],
+        &[],
+    );
+}
+
+#[test]
+fn log_shows_the_first_renewal_after_an_outage() {
+    assert_logs(
+        "library=client-go&scenario=outage&pause=6",
+        &["is lost", "available again", "A renews"],
+        &[],
+    );
+}
+
 fn runs() -> impl Iterator<Item = Run> {
     sample(any_setups())
         .take(sweep::input_count(5_000))
@@ -236,7 +358,7 @@ fn run_that_only_timing_saves_says_so_in_its_headline() {
         lucky += usize::from(is_luck);
         if verdict.tone == Some(Tone::Safe) {
             let outcome = &run.trace.outcome;
-            let has_safeguard = outcome.is_protected
+            let has_safeguard = run.is_safe_at_any_timing()
                 || !run.lock_delays.is_empty()
                 || !setup.restart_delay.is_zero();
             assert!(
