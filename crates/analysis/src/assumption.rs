@@ -6,7 +6,7 @@ use locksim_model::fact::MessageFate;
 use locksim_model::protocol::{ClientRules, RenewalRetry};
 use locksim_model::{
     AbortPolicy, ClientId, Duration, EventKind, Fault, FaultKind, JobTrigger, Outcome,
-    RenewalPolicy, ServiceKind, Setup,
+    OutcomeClass, RenewalPolicy, ServiceKind, Setup,
 };
 use locksim_params::library::LibraryId;
 use locksim_params::{Params, RenewalChoice, Resolved, Scenario, schema};
@@ -27,6 +27,8 @@ pub enum Assumption {
     BareMajority,
     /// A replica takes over before it has received the lock.
     LaggingReplica,
+    /// The clients' job timers fire at nearly the same time.
+    AlignedTimers,
     /// A Redis replica is promoted without Sentinel's delay.
     ImmediatePromotion,
     /// A server that would lose its locks in a restart keeps them during an outage.
@@ -91,6 +93,7 @@ impl Assumption {
         use Assumption::*;
         let (setup, rules) = (run.setup(), run.setup().client_rules);
         let of_model = [
+            AlignedTimers,
             ImmediatePromotion,
             NoRestart,
             FullGracePeriod,
@@ -109,16 +112,20 @@ impl Assumption {
         let mut all = Vec::from_iter(Assumption::of_scenario(&run.resolved));
         all.extend(setup.exceeded_request_timeout().map(StretchedTimeout));
         all.extend(of_model);
-        let decides = |other: Setup| {
-            other != *setup
-                && Outcome::with_budget(&other, budget).class() != run.trace.outcome.class()
-        };
-        all.retain(|&assumption| {
-            assumption.takes_effect(run)
-                && (assumption == RenewsUntilWrite
-                    || assumption.removed_from(&run.resolved).is_none_or(decides))
-        });
+        all.retain(|assumption| assumption.takes_effect(run) && assumption.matters(run, budget));
         all
+    }
+
+    /// Returns whether the assumption departs from reality or decides the outcome of a run.
+    fn matters(self, run: &Run, budget: &StepBudget) -> bool {
+        let Some(other) = self.removed_from(&run.resolved) else { return true };
+        let rerun = || Outcome::with_budget(&other, budget).class();
+        match self {
+            // A healthy client does not do this.
+            Assumption::RenewsUntilWrite => true,
+            Assumption::AlignedTimers => rerun() == OutcomeClass::Duplicated,
+            _ => other != *run.setup() && rerun() != run.trace.outcome.class(),
+        }
     }
 
     /// Returns the setup of a run without this assumption, or `None` if the model has no alternative
@@ -132,6 +139,11 @@ impl Assumption {
                 return edit(|params| params.renew = RenewalChoice::On);
             }
             (IgnoresExpiry, _) => return edit(|params| params.abort_on_lease_loss = true),
+            (AlignedTimers, _) => {
+                return edit(|params| {
+                    params.starts = params.starts.with(ClientId::B, params.every / 2)
+                });
+            }
             (LaggingReplica, _) => return edit(|params| params.lag = Duration::ZERO),
             (BareMajority, _) => {
                 setup.faults =
@@ -194,11 +206,16 @@ impl Assumption {
             BareMajority | LaggingReplica | StretchedTimeout(_) => true,
             RenewsUntilWrite => faults(&[FaultKind::Delay]).any(|delay| {
                 let misses_renewal = delay.span.duration() > setup.renewal_interval()
-                    && !run.renews_during(ClientId::A, delay.span);
-                misses_renewal || run.first_attempt(ClientId::A).lease_expired_at.is_some()
+                    || run.first_attempt(ClientId::A).lease_expired_at.is_some();
+                misses_renewal && !run.renews_during(ClientId::A, delay.span)
             }),
             ImmediatePromotion => {
                 service == ServiceKind::Redis && hits_holder(&[Failover, SplitBrain])
+            }
+            AlignedTimers => {
+                setup.workload.trigger() == Some(JobTrigger::Cron)
+                    && run.trace.outcome.class() == OutcomeClass::Safe
+                    && run.resolved.to_custom().params().starts == Params::default().starts
             }
             NoRestart => {
                 !setup.profile().persists_locks() && hits_holder(&[Outage, RefusingOutage])

@@ -3,7 +3,7 @@
 use std::mem::{Discriminant, discriminant};
 
 use locksim_model::engine::OutcomeTracker;
-use locksim_model::event::{AbortReason, Node, Observer as _};
+use locksim_model::event::{AbortReason, LockEndReason, Node, Observer as _};
 use locksim_model::{ClientId, Event, EventKind, Trace};
 
 /// The number of earlier, distinct job periods that each job period is compared with. Comparing
@@ -52,12 +52,25 @@ pub enum Repetition {
 }
 
 /// The kinds of event in a job period or a tenure, regardless of their order and number.
-struct EventKinds(Vec<(Node, Discriminant<EventKind>)>);
+struct EventKinds(Vec<EventClass>);
+
+/// What makes two events alike.
+#[derive(PartialEq)]
+struct EventClass {
+    actor: Node,
+    kind: Discriminant<EventKind>,
+    /// A revocation is the only fault that has no kind of event to itself.
+    is_revocation: bool,
+}
 
 impl EventKinds {
     fn of(events: &[Event]) -> EventKinds {
         let mut kinds = Vec::new();
-        for kind in events.iter().map(|event| (event.actor, discriminant(&event.kind))) {
+        for event in events {
+            let is_revocation =
+                matches!(event.kind, EventKind::LockEnded { reason: LockEndReason::Revoked, .. });
+            let kind =
+                EventClass { actor: event.actor, kind: discriminant(&event.kind), is_revocation };
             if !kinds.contains(&kind) {
                 kinds.push(kind);
             }

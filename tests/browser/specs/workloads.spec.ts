@@ -114,7 +114,7 @@ test("the headline has a color for each tone, and none in a question or the clie
     ["scenario=delay&quiz=loss", null],
     ["scenario=delay&client-view=on", null],
   ] as const) {
-    await open(page, `?${query}`);
+    await open(page, query);
     await expect.poll(() => strip.getAttribute("data-tone")).toBe(tone);
     await expect(strip.getByText("This assumes")).toHaveCount(tone === "failure" ? 1 : 0);
     colors.add(await caption(page).evaluate((element) => getComputedStyle(element).color));

@@ -2,6 +2,7 @@
 
 use locksim_model::causes::FailedMessages;
 use locksim_model::event::{LockEndReason, MessageTopic, Period};
+use locksim_model::fact::MessageFate;
 use locksim_model::{EventKind, Route, Time};
 
 use crate::run::Run;
@@ -24,7 +25,7 @@ pub struct Omission {
 /// The kinds of [`Omission`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum OmissionKind {
-    /// Renewals or releases fail.
+    /// Renewals or releases fail, or a write is delayed.
     Messages(FailedMessages),
     /// No email arrives for some jobs in a row.
     Jobs {
@@ -72,6 +73,10 @@ pub fn omissions(run: &Run) -> Vec<Omission> {
 /// Returns whether a streak bears on a lock, and says more than the event of its fault does.
 fn is_news(run: &Run, streak: &FailedMessages) -> bool {
     let header = streak.header;
+    // Unlike any other delayed message, a write has no event for its delay.
+    if (header.route, streak.fate) == (Route::ToStorage, MessageFate::Delayed) {
+        return true;
+    }
     let is_announced =
         run.trace.causes[streak.fault].topic == Some(header.topic) && streak.first == streak.last;
     let tenure = || {

@@ -80,6 +80,8 @@ pub enum GrantKind {
     Requested,
     /// The client never receives the grant, and finds its own lock key when it retries.
     Unnoticed,
+    /// The client skips the job for which it has requested the lock.
+    Unwanted,
     /// A renewal recreated a lock that had been lost.
     RecreatedByRenewal,
 }
@@ -197,6 +199,7 @@ impl TenureAnnotation {
                 let kind = match cursor.client_state(client).acquired {
                     _ if cursor.is_grant_unnoticed(index, client) => GrantKind::Unnoticed,
                     true => GrantKind::RecreatedByRenewal,
+                    false if run.attempt_at(client, at).skipped_at.is_some() => GrantKind::Unwanted,
                     false => GrantKind::Requested,
                 };
                 let (server_count, effect) =

@@ -228,8 +228,12 @@ fn stop(run: &Run, attempt: &ClientAttempt) -> Option<(usize, StopReason)> {
 pub(super) fn abort(run: &Run, attempt: &ClientAttempt) -> Option<Step> {
     let (event, reason) = stop(run, attempt)?;
     let at = run.trace.events[event].at;
+    let drops_update = attempt.lock_lost_at.is_some() && attempt.read_at > attempt.write_sent_at;
     let has_lock = run.holds_lock(attempt.id, at) && !run.is_local_lease_expired(attempt.id, at);
-    Some(Step { event, kind: StepKind::Ending(attempt.id, Ending::Abort { reason, has_lock }) })
+    Some(Step {
+        event,
+        kind: StepKind::Ending(attempt.id, Ending::Abort { reason, has_lock, drops_update }),
+    })
 }
 
 /// Returns the step in which a former holder works beside the next one, from the time `from` on.

@@ -420,7 +420,7 @@ impl Notes<'_> {
     /// Returns how timing has saved a run without a lost update or a duplicate, if it has.
     fn luck(&self) -> Option<Note> {
         let (run, outcome) = (self.run, &self.run.trace.outcome);
-        if let Some(write) = unguarded_write(run) {
+        if let Some(write) = unguarded_write(run).filter(|_| outcome.work_overlap.is_zero()) {
             return Some(Note::UnguardedWrite(write.write.client));
         }
         let is_unchecked =

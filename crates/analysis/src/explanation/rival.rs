@@ -39,7 +39,14 @@ impl Succession<'_> {
         let has_waited = self.waiting_since()? < holder.tenure.span.to;
         let is_released = holder.tenure.end_reason == Some(LockEndReason::Released);
         let is_routine = is_released
-            && !matches!(delay, Some(TakeoverDelay::Outage | TakeoverDelay::BlockedRelease));
+            && !matches!(
+                delay,
+                Some(
+                    TakeoverDelay::Outage
+                        | TakeoverDelay::BlockedRelease
+                        | TakeoverDelay::SuspendedLease
+                )
+            );
         if is_routine && has_waited && action == RivalAction::Follows && self.ending.is_none() {
             let kind = StepKind::Rival(next.id, Rival::AwaitsRelease(holder.client));
             return Some(Step { event: acquired, kind });
@@ -172,7 +179,17 @@ impl Succession<'_> {
                 .obstacle(MessageTopic::Release, holder.tenure.span.from)
                 .is_some_and(is_awaited_outage)
         {
-            Some(TakeoverDelay::BlockedRelease)
+            let period = holder.tenure.end.and_then(|end| end.period);
+            let is_overdue = period.is_some_and(|period| {
+                period
+                    .restarted_by
+                    .is_some_and(|outage| run.trace.causes[outage].span.contains(period.until))
+            });
+            Some(if is_overdue {
+                TakeoverDelay::SuspendedLease
+            } else {
+                TakeoverDelay::BlockedRelease
+            })
         } else if run.obstacles(next.id).any(blocks_request) {
             Some(TakeoverDelay::Outage)
         } else {
@@ -228,7 +245,13 @@ pub(super) fn skip_at(run: &Run, event: usize, missed: Missed) -> Option<Step> {
         _ => Missed::None,
     };
     let kind = StepKind::Rival(client, Rival::Skips { period, reason, blocker, missed });
-    Some(Step { event, kind })
+    // If the lock has ended since, the request is what explains the skip.
+    let is_request =
+        |event: &Event| (event.client(), event.kind) == (Some(client), EventKind::LockRequested);
+    let request = run.trace.events[..event].iter().rposition(is_request);
+    let is_outdated =
+        reason == SkipReason::LockDenied && matches!(blocker, Some(Blocker::FormerHolder(_)));
+    Some(Step { event: request.filter(|_| is_outdated).unwrap_or(event), kind })
 }
 
 /// Returns the step in which a waiter gives up.

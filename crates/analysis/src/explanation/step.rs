@@ -204,6 +204,8 @@ pub enum Protection {
         reason: Leeway,
         /// Whether its only write arrives in that time.
         covers_write: bool,
+        /// Whether the holder renews the lease in that time.
+        renews: bool,
     },
     /// No lease expires while the service has no leader.
     NoExpiryWithoutLeader,
@@ -338,6 +340,8 @@ pub enum TakeoverDelay {
     Outage,
     /// The service is unavailable, so the holder's release cannot reach it.
     BlockedRelease,
+    /// The release is blocked for longer than the lease, which does not expire during the outage.
+    SuspendedLease,
     /// The waiter notices only when it next polls.
     Polling,
 }
@@ -403,6 +407,8 @@ pub enum Ending {
         reason: StopReason,
         /// Whether it still holds the lock, according to both the service and its own clock.
         has_lock: bool,
+        /// Whether it has read the file for a write that it now never sends, after losing the lock.
+        drops_update: bool,
     },
 }
 

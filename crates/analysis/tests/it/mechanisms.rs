@@ -390,7 +390,7 @@ claims! {
         with(|params| params.service = ServiceKind::Chubby, is_lost)
             .only(|run| run.params().pause > seconds(10)),
     ],
-    kept!(P::NotRevoked { reason: Leeway::LateCheck, covers_write: true }) => [
+    kept!(P::NotRevoked { reason: Leeway::LateCheck, covers_write: true, .. }) => [
         // The shortest tick is 0.1 s, so the write must be later than that.
         with(
             |params| (params.tick, params.max_session) = (millis(100), Some(seconds(60))),
@@ -468,6 +468,9 @@ claims! {
         )
             .only(|run| !run.setup().profile().is_pooled()).hits(50),
     ],
+    S::Rival(_, Rival::Takeover(Takeover { delay: Some(TakeoverDelay::SuspendedLease), .. })) => [
+        with(on_redis, is_lost).only(|run| run.params().pause > seconds(5)),
+    ],
     S::Rival(_, Rival::Takeover(Takeover { delay: None, .. })) => [
         inherent("any client can acquire a free lock"),
     ],
@@ -532,7 +535,7 @@ claims! {
     )) => [
         inherent("it is luck, and no mechanism"),
     ],
-    S::Ending(_, Ending::Abort { reason: StopReason::RenewalDeadline, has_lock: true }) => [
+    S::Ending(_, Ending::Abort { reason: StopReason::RenewalDeadline, has_lock: true, .. }) => [
         with(
             |params| params.deadline = Some(seconds(6)),
             |trial| trial.changed.first_attempt(A).hold_ended_at > trial.at,

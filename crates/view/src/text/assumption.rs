@@ -26,6 +26,9 @@ pub fn describe_assumption(assumption: Assumption) -> String {
         Assumption::ImmediatePromotion => {
             "the failover is immediate. By default, Sentinel waits 30 s before it promotes a replica, so a shorter lease would have expired by then."
         }
+        Assumption::AlignedTimers => {
+            "the timers fire almost together. One that fires once the lock is free runs the job again."
+        }
         Assumption::NoRestart => {
             "the outage is not a restart, which would lose the lock (outage-mode=forget)."
         }

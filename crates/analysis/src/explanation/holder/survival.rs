@@ -109,8 +109,9 @@ impl Holder<'_> {
             {
                 return Some((shown, Protection::NoExpiryWithoutLeader));
             }
+            let renews = own_event(expiry, is_renewal).is_some();
             let (reason, covers_write) = (self.leeway(at), self.overdue_write().is_some());
-            return Some((expiry, Protection::NotRevoked { reason, covers_write }));
+            return Some((expiry, Protection::NotRevoked { reason, covers_write, renews }));
         }
         let renewal = own_event(start, is_renewal);
         let stalls_only_work = |observed: &ObservedFault| {

@@ -3,6 +3,7 @@
 use locksim_analysis::annotation::{
     AcquireFailure, ExpiryAwareness, LockAnnotation, RenewalSeries,
 };
+use locksim_model::protocol::Protocol;
 use locksim_model::{ClientId, RenewalPolicy, StorageCheckKind, Time};
 
 use super::{Narrator, repeat_count_suffix, token_suffix};
@@ -166,7 +167,13 @@ impl Narrator<'_> {
     fn log_lock_loss(&self, me: ClientId, handled: bool, assumed: bool) -> String {
         let ignored =
             if handled { String::new() } else { format!(" Client {me} does not check for this.") };
-        if assumed {
+        let has_only_lease = matches!(self.setup.profile().protocol, Protocol::Keys(_))
+            && self.setup.renewal_deadline().is_none();
+        if assumed && has_only_lease {
+            format!(
+                "No renewal has succeeded for a whole lease, so {me}’s lock counts as lost.{ignored}"
+            )
+        } else if assumed {
             format!("{me}’s library times out and assumes the lock is lost.{ignored}")
         } else if !handled {
             format!("{me}’s library learns that the lock is lost.{ignored}")

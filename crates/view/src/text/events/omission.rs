@@ -30,6 +30,9 @@ fn describe_streak(streak: FailedMessages, trace: &Trace) -> String {
         MessageFate::Unsent => {
             return format!("{message} is due, but {client} is paused and cannot send it.");
         }
+        MessageFate::Delayed if kind == FaultKind::Delay => {
+            return format!("{message} is held up in the network.");
+        }
         MessageFate::Delayed => return format!("{message} is held up by the {fault}."),
         MessageFate::Dropped if kind == FaultKind::MessageLoss => {
             "is lost on the silent connection".into()

@@ -131,6 +131,9 @@ impl Narrator<'_> {
     fn log_grant(&self, client: ClientId, grant: Grant) -> String {
         let (service, all) = (self.service_text.name, self.setup.servers());
         match grant.kind {
+            GrantKind::Unwanted => format!(
+                "{service} grants {client}’s pending request, but {client} does not learn that in time for its job."
+            ),
             GrantKind::Unnoticed => {
                 format!("{service} grants the lock to {client}, but {client} never learns of it.")
             }

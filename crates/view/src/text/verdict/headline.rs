@@ -38,6 +38,10 @@ impl VerdictWriter<'_> {
     pub(super) fn headline(&self, headline: &Headline) -> String {
         let workload = self.run.workload();
         match headline {
+            // A leader's next write can restore what another has overwritten.
+            Headline::LostUpdate(clients) if workload.is_leader() && clients.len() > 1 => {
+                format!("Leaders {} overwrite each other", join_clients(clients))
+            }
             Headline::LostUpdate(clients) => format!("{} lost", writes_are(clients)),
             Headline::Duplicate(count) => format!("The email is sent {}", format_times(*count)),
             Headline::WorkOverlap(overlap) => {

@@ -389,12 +389,16 @@ impl VerdictWriter<'_> {
             ExpiryCause::NotReleased => {
                 (format!("{holder} does not release the lock"), ", so it stays held until")
             }
-            ExpiryCause::ReleaseLost if is_in_time => (
-                format!("{holder}’s release never gets through"),
-                ", but in time for the next job,",
-            ),
+            ExpiryCause::ReleaseLost if is_in_time && restart.is_none() => {
+                let next = if timer.is_in_outage {
+                    "The outage ends before the next job is due"
+                } else {
+                    "The lock is therefore free for the next job"
+                };
+                return format!("{expires} before the release gets through. {next}");
+            }
             ExpiryCause::ReleaseLost if timer.is_in_outage => (
-                format!("{holder}’s release never gets through"),
+                format!("{holder}’s release does not get through in time"),
                 ", but that delays nobody: during the outage,",
             ),
             ExpiryCause::ReleaseLost => (
@@ -426,7 +430,7 @@ impl VerdictWriter<'_> {
         let mechanism = self.protection(holder, protection);
         match protection {
             Protection::DoneInTime { .. } | Protection::MinimumHold => mechanism,
-            Protection::NotRevoked { reason, covers_write } => {
+            Protection::NotRevoked { reason, covers_write, renews } => {
                 let acts =
                     match (covers_write, self.run.workload().is_scheduled()) {
                         (true, _)
@@ -438,6 +442,7 @@ impl VerdictWriter<'_> {
                         }
                         (true, true) => " sends the email",
                         (true, false) => " writes",
+                        (false, _) if renews => " renews it",
                         (false, _) => " carries on",
                     };
                 let (luck, limit) = match reason {

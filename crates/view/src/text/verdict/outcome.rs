@@ -9,7 +9,7 @@ use locksim_model::event::SkipReason;
 use locksim_model::{ClientId, Duration, FaultKind, StorageCheckKind, Time};
 
 use super::{VerdictWriter, sentence};
-use crate::text::names::join_with_and;
+use crate::text::names::{join_with_and, sentence_case};
 use crate::text::phrases::{
     describe_rejection, format_approx, format_duration, next_token_suffix, spell_number,
 };
@@ -31,7 +31,7 @@ impl VerdictWriter<'_> {
                         format!("{holder} still holds the lock")
                     }
                     (SkipReason::LockDenied, Some(Blocker::FormerHolder(holder))) => {
-                        format!("{holder} held the lock when {client} asked")
+                        format!("{holder} holds the lock when {client} asks")
                     }
                     (SkipReason::LockDenied, Some(Blocker::LockDelay)) => {
                         "the lock-delay is not over".into()
@@ -76,6 +76,9 @@ impl VerdictWriter<'_> {
             Rival::StopsPolling(blocker, wait) => {
                 let effort = match (profile.max_wait(), profile.max_attempts()) {
                     (None, Some(1)) => " after one attempt".into(),
+                    (None, Some(attempts)) if blocker == Some(Blocker::Outage) => {
+                        format!(" after {attempts} attempts")
+                    }
                     (None, Some(attempts)) => format!(
                         " after {attempts} attempts, which take only {}",
                         format_approx(wait)
@@ -92,7 +95,7 @@ impl VerdictWriter<'_> {
             }
             Rival::LosesSession { is_assumed: true } => {
                 format!(
-                    "{client} hears nothing from {backend} for too long, so it assumes that its session is lost and stops waiting"
+                    "{client} hears nothing from {backend} for longer than its lease, so it assumes that its session is lost and stops waiting"
                 )
             }
             Rival::LosesSession { is_assumed: false } => {
@@ -202,6 +205,10 @@ impl VerdictWriter<'_> {
             (Some(TakeoverDelay::BlockedRelease), Some(wait)) => format!(
                 "the release gets through when {backend} is back. After waiting {wait}, {client}"
             ),
+            (Some(TakeoverDelay::SuspendedLease), _) => {
+                let release = self.waiter(client, Some(TakeoverDelay::BlockedRelease), wait);
+                format!("{backend} expires no lease while it is down. {}", sentence_case(&release))
+            }
             (Some(TakeoverDelay::Polling), None) => {
                 format!("{client} polls only {interval}. At its next poll, it")
             }
@@ -288,7 +295,7 @@ impl VerdictWriter<'_> {
                 });
                 format!("{client}{resumes} {work}{end}")
             }
-            Ending::Abort { reason, has_lock } => {
+            Ending::Abort { reason, has_lock, drops_update } => {
                 let stops = if self.run.workload().is_leader() {
                     "steps down"
                 } else if is_job {
@@ -303,7 +310,8 @@ impl VerdictWriter<'_> {
                 } else {
                     ""
                 };
-                format!("{client}{holds} {stops} when {}", self.stop_reason(reason))
+                let update = if drops_update { ", so it never writes its stale copy" } else { "" };
+                format!("{client}{holds} {stops} when {}{update}", self.stop_reason(reason))
             }
         }
     }

@@ -11,6 +11,20 @@ use crate::support::menus::menu_runs;
 use crate::support::{assert_explains, assert_phrases, verdict_of};
 
 #[test]
+fn job_runs_once_only_if_its_timers_are_aligned() {
+    assert_explains("workload=cron&scenario=normal", &["timers fire almost together"], &[]);
+}
+
+#[test]
+fn idempotent_job_assumes_nothing_about_its_timers() {
+    assert_explains(
+        "workload=cron&scenario=normal&storage=idempotent",
+        &["arrives once"],
+        &["assumes"],
+    );
+}
+
+#[test]
 fn delayed_write_assumes_that_renewals_stop() {
     assert_explains(
         "service=zookeeper&scenario=delay",

@@ -341,6 +341,43 @@ fn log_shows_the_first_renewal_after_an_outage() {
     );
 }
 
+#[test]
+fn leaders_that_restore_their_writes_are_not_said_to_lose_them() {
+    assert_explains(
+        "workload=leader&scenario=check-pause",
+        &["Leaders A and B overwrite each other"],
+        &["are lost"],
+    );
+}
+
+#[test]
+fn release_that_arrives_after_the_expiry_is_not_said_to_be_lost() {
+    assert_explains(
+        "service=redis&workload=cron&scenario=outage",
+        &["expires before the release gets through", "before the next job"],
+        &["never"],
+    );
+}
+
+#[test]
+fn session_that_outlasts_its_lease_in_an_outage_says_why() {
+    assert_explains("service=chubby&scenario=outage", &["expires no lease while it is down"], &[]);
+}
+
+#[test]
+fn log_does_not_fold_a_job_into_one_that_was_revoked() {
+    assert_logs(
+        "service=redis&workload=cron&scenario=revoke",
+        &["is revoked"],
+        &["same way as job 1"],
+    );
+}
+
+#[test]
+fn log_shows_a_delayed_write() {
+    assert_logs("scenario=delay", &["A’s write is held up"], &[]);
+}
+
 fn runs() -> impl Iterator<Item = Run> {
     sample(any_setups())
         .take(sweep::input_count(5_000))

@@ -182,7 +182,7 @@ fn series_of_missed_jobs_is_blamed_on_the_holder_and_not_on_the_lock_delay() {
 fn revoked_holder_is_not_said_to_hold_the_lock() {
     assert_explains(
         "workload=cron&scenario=revoke",
-        &["is revoked", "A held the lock when B asked"],
+        &["A holds the lock when B asks", "is revoked"],
         &[],
     );
 }
@@ -320,7 +320,7 @@ fn phrases_for(cause: Cause, run: &Run) -> Vec<String> {
 /// Returns the phrases of which a verdict must have one if it reports a violation of `property`.
 fn phrases_for_violation(property: Property) -> &'static [&'static str] {
     match property {
-        Property::LostUpdate => &["is lost.", "are lost."],
+        Property::LostUpdate => &["is lost.", "are lost.", "overwrite each other."],
         Property::Duplicate => &["The email is sent"],
         Property::WorkOverlap => &["overlap for"],
         Property::LeaseOverlap => {
