@@ -228,10 +228,7 @@ impl RequiredValues {
     /// renews works through several renewals, so that the limits hold for any duration. Any other
     /// holder does no work, so that a failure is certain for any duration.
     pub fn base_run(self, lock: &Resolved) -> Resolved {
-        // The limits of a leader presume a timer that stops it, as the library's note says.
-        let needs_timer = lock.setup().has_unaware_leaders();
-        let lock =
-            &effective_settings(lock).edit(|params| params.abort_on_lease_loss |= needs_timer);
+        let lock = &with_lease_timer(&effective_settings(lock));
         let setup = lock.setup();
         let work = match self.work {
             _ if setup.workload.kind().is_leader() => None,
@@ -395,7 +392,18 @@ impl RequiredValues {
 
 /// Returns the settings that the library really uses, if it adjusts invalid ones.
 pub fn effective_settings(lock: &Resolved) -> Resolved {
-    lock.edit(|params| *params = params.adjusted())
+    let adjusted = lock.params().adjusted();
+    if adjusted == *lock.params() { *lock } else { adjusted.resolve() }
+}
+
+/// Gives a leader a timer of its own if its library reports no lost lock. The limits presume one, as
+/// the library's note says.
+fn with_lease_timer(lock: &Resolved) -> Resolved {
+    if lock.setup().has_unaware_leaders() {
+        lock.edit(|params| params.abort_on_lease_loss = true)
+    } else {
+        *lock
+    }
 }
 
 /// Returns whether a limit shows that the lock is broken, whatever the user requires.
@@ -420,5 +428,6 @@ fn is_broken(requirement: Requirement, limit: Limit, lock: &Setup) -> bool {
 pub fn is_valid_config(lock: &Resolved) -> bool {
     let setup = lock.setup();
     lock.params().rule_violation().is_none()
-        && (!setup.workload.kind().is_leader() || steps_down_in_time(setup))
+        && (!setup.workload.kind().is_leader()
+            || steps_down_in_time(with_lease_timer(lock).setup()))
 }

@@ -226,7 +226,9 @@ fn assumptions(diagnosis: &Diagnosis) -> Vec<String> {
     });
     let renewal =
         lock.notes_on(NoteTopic::Renewal).filter(|_| lock.renewal() != RenewalChoice::Off);
-    let abort = (setup.abort_policy(ClientId::A) != AbortPolicy::Never).then_some(
+    let stops =
+        setup.workload.kind().is_leader() || setup.abort_policy(ClientId::A) != AbortPolicy::Never;
+    let abort = stops.then_some(
         "The runs assume that your code stops working when it learns that the lock is lost. Otherwise, two clients can work at the same time until it is done.",
     );
     let specific = caveats
