@@ -1,6 +1,7 @@
 //! What-if runs, which change one rule of a setup to show what that rule costs or prevents.
 
 use super::budget::StepBudget;
+use super::node::ClientId;
 use super::outcome::{Outcome, RunEnd, RunEndReason};
 use super::outcome_tracker::OutcomeTracker;
 use super::protocol::{ClientRules, LockOptions, Protocol};
@@ -36,10 +37,12 @@ impl WhatIf {
     /// `setup`.
     pub fn build_world(self, setup: Setup) -> Option<World> {
         let profile = self.apply_to_profile(setup.profile());
-        let world = World::with_rules(self.apply_to_setup(setup), profile, |options| {
-            self.apply_to_options(options)
-        });
-        (world != World::new(&setup)).then_some(world)
+        let (changed, options) = (self.apply_to_setup(setup), setup.lock_options(ClientId::A));
+        let has_effect = changed != setup
+            || profile != setup.profile()
+            || self.apply_to_options(options) != options;
+        has_effect
+            .then(|| World::with_rules(changed, profile, |options| self.apply_to_options(options)))
     }
 
     fn apply_to_setup(self, mut setup: Setup) -> Setup {

@@ -265,7 +265,7 @@ test("the diagram's handles are sliders that work by keyboard and by pointer", a
 test("the log lists every step, marks those of the explanation, and seeks to a clicked step", async ({ page }) => {
   await open(page);
   const steps = stepLog(page);
-  await expect(steps.locator("li")).toHaveCount(23);
+  await expect(steps.locator("li")).toHaveCount(24);
   await expect(steps.locator("li:has(.marker)")).toContainText([/A pauses/, /A’s lease/, /accepts B’s/, /accepts A’s/]);
   await steps.getByRole("button", { name: /Client B acquires the lock/ }).click();
   await expect(caption(page)).toHaveText("Client B now acquires the lock.");

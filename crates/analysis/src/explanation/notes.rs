@@ -14,7 +14,7 @@ use super::chain::{Chain, ChainBuilder, lost_clients};
 use super::downtime::DowntimeCause;
 use super::ending::{unguarded_write, unread_writes};
 use super::headline::Headline;
-use super::holder::affects;
+use super::holder::{Holder, affects};
 use super::step::{
     Ending, ExpiryCause, LockEnd, NearMissReason, Protection, Step, StepKind, StopReason,
     TakeoverDelay,
@@ -78,7 +78,7 @@ pub enum Note {
     LuckyTiming,
     /// This client writes without a valid lease or lock, but the writes happen not to collide.
     UnguardedWrite(ClientId),
-    /// A late write would have replaced that of a waiter that has given up.
+    /// A late write would have collided with that of a waiter that has given up.
     SparedWaiter {
         /// The client that writes late.
         writer: ClientId,
@@ -86,6 +86,8 @@ pub enum Note {
         lateness: Duration,
         /// The waiter.
         waiter: ClientId,
+        /// The client whose write would be lost.
+        victim: ClientId,
     },
     /// A write would be lost if this client's hang ended.
     NeverResumes(ClientId),
@@ -103,8 +105,8 @@ pub enum Note {
     Stepdown(StepdownEffect),
     /// Every client has stepped down for good or exited, so none campaigns for leadership.
     NoCandidates,
-    /// This client leads again after stepping down, because it has kept the lock.
-    LeadsAgain(ClientId),
+    /// This client still holds the lock in its next attempt, and uses it again.
+    ReusesLock(ClientId),
     /// This client becomes leader, at a time that the chain does not cover.
     LeaderChanges(ClientId),
     /// The longest downtime, with the reasons for it that are not stated yet.
@@ -183,15 +185,10 @@ pub(super) fn collect(builder: &ChainBuilder, chain: &Chain, headline: &Headline
             && run.later_attempts.iter().any(|later| later.id == first.id)
     });
     notes.list.extend(gave_up.map(|waiter| Note::WaiterRetries(waiter.id)));
-    let second_term = run
-        .attempts()
-        .filter(|attempt| attempt.tenure.is_some() && attempt.tenure == chain.tenure)
-        .nth(1);
-    notes.list.extend(
-        second_term
-            .filter(|_| run.workload().is_leader())
-            .map(|leader| Note::LeadsAgain(leader.id)),
-    );
+    let holder = chain.tenure.map(|index| builder.holder(index));
+    notes
+        .list
+        .extend(holder.filter(Holder::is_reused).map(|holder| Note::ReusesLock(holder.client)));
     notes.add_downtime(headline);
     if let Headline::NoProgress(_) = headline {
         let second = run
@@ -559,10 +556,13 @@ fn spared_waiter(run: &Run, budget: &StepBudget) -> Option<Note> {
         .zip(run.accepted_writes.iter().find(|write| write.is_late))?;
     let lateness = late.at.since(run.attempt_of(late.sent.event).lock_lost_at?);
     let patient = run.resolved.edit(|params| (params.tries, params.max_wait) = (None, None));
-    (Outcome::with_budget(patient.setup(), budget).overwritten > 0).then_some(Note::SparedWaiter {
+    let outcome = Outcome::with_budget(patient.setup(), budget);
+    let victim = if outcome.overwritten > 0 { waiter } else { late.write.client };
+    (outcome.lost_updates > 0 && run.setup().clients.count() == 2).then_some(Note::SparedWaiter {
         writer: late.write.client,
         lateness,
         waiter,
+        victim,
     })
 }
 

@@ -199,7 +199,7 @@ pub fn nowrap_units(text: &str) -> String {
         let follows_digit = result.ends_with(|last: char| last.is_ascii_digit());
         let unit = ["s", "ms"].iter().any(|unit| {
             let rest = part.strip_prefix(unit);
-            rest.is_some_and(|rest| !rest.starts_with(|next: char| next.is_alphanumeric()))
+            rest.is_some_and(|rest| !rest.starts_with(|next: char| next.is_ascii_alphanumeric()))
         });
         match index {
             0 => {}

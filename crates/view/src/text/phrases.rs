@@ -124,6 +124,9 @@ pub fn describe_rejection(write: &Write, reason: RejectReason, setup: &Setup) ->
         (RejectReason::Duplicate, _) => {
             format!("The receiver has already seen this key, so it drops {client}’s email.")
         }
+        (RejectReason::StaleToken { highest }, _) if write.period.is_some() => format!(
+            "The receiver has seen a later holder’s token ({highest}), so it drops {client}’s email."
+        ),
         _ if write.period.is_some() => {
             format!("{client}’s token is stale, so the receiver drops its email.")
         }

@@ -136,7 +136,14 @@ impl<'a> Holder<'a> {
 
     /// Returns the step for a release that gets through after a fault of the given kind.
     pub fn late_release(&self, fault: FaultKind) -> Option<Step> {
-        self.release().and(self.ended(None, LockEnd::ReleasedLate(fault)).lock)
+        self.release()
+            .filter(|_| !self.is_reused())
+            .and(self.ended(None, LockEnd::ReleasedLate(fault)).lock)
+    }
+
+    /// Returns whether a later attempt of the holder continues the same tenure.
+    pub fn is_reused(&self) -> bool {
+        self.run.attempts().filter(|attempt| attempt.tenure == Some(self.index)).count() > 1
     }
 
     /// Returns the step in which the holder starts its job.

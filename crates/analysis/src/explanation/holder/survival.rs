@@ -102,7 +102,15 @@ impl Holder<'_> {
             };
             return Some((shown, protection));
         }
-        if let Some(expiry) = own_event(start, |kind| kind == EventKind::LocalLeaseExpired) {
+        // A renewal that has reached the service in time leaves no gap, even if its reply is late.
+        let is_gap = |expiry: &usize| {
+            fault.is_none()
+                || self.overdue_write().is_some()
+                || !self.is_renewed_in_time(run.trace.events[*expiry].at)
+        };
+        if let Some(expiry) =
+            own_event(start, |kind| kind == EventKind::LocalLeaseExpired).filter(is_gap)
+        {
             let at = run.trace.events[expiry].at;
             if run.is_lease_suspended(self.client, at)
                 && fault.is_some_and(ObservedFault::is_outage)
@@ -139,6 +147,18 @@ impl Holder<'_> {
                 Some((own_event(start, is_release)?, Protection::DoneInTime { has_renewed }))
             }
         }
+    }
+
+    /// Returns whether the service sees no gap in a lease that expires at `expiry` by the holder's clock.
+    fn is_renewed_in_time(&self, expiry: Time) -> bool {
+        let causes = &self.run.trace.causes;
+        let confirmed = self.attempt.renewals.iter().find(|at| expiry <= **at);
+        confirmed.is_some_and(|&confirmed| {
+            let next = causes
+                .period_at(self.client, expiry)
+                .and_then(|period| causes.period_at(self.client, period.until.min(confirmed)));
+            next.is_some_and(|period| confirmed < period.until)
+        })
     }
 
     /// Returns why the service keeps a lock whose local lease expires at `expiry`.

@@ -50,7 +50,10 @@ impl VerdictWriter<'_> {
                 } else {
                     format!("Leaders {}", join_clients(&overlap.clients))
                 };
-                format!("{subject} overlap for {}", format_approx(overlap.span.duration()))
+                let is_endless =
+                    self.setup.has_unaware_leaders() && self.run.trace.end <= overlap.span.to;
+                let bound = if is_endless { "at least " } else { "" };
+                format!("{subject} overlap for {bound}{}", format_approx(overlap.span.duration()))
             }
             Headline::LeaseOverlap(clients) if self.run.stale_holder().is_some() => {
                 format!("{} that they hold the lock", clients_do(clients, "both believe"))
@@ -83,7 +86,7 @@ impl VerdictWriter<'_> {
                     .attempts()
                     .any(|attempt| attempt.period == Some(*job) && attempt.write_sent_at.is_some())
                 {
-                    "never arrives"
+                    "is never delivered"
                 } else {
                     "is never sent"
                 }

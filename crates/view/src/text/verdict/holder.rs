@@ -1,12 +1,10 @@
 //! The steps that say what happens to a holder, and why its lock ends or survives. Each function
 //! returns text that still needs its initial capital and its final period.
 
-use locksim_analysis::explanation::{
-    Disruption, ExpiryCause, ExpiryTimer, Leeway, LockEnd, Progress, Protection,
-};
+use locksim_analysis::explanation::{Disruption, Leeway, LockEnd, Progress, Protection};
 use locksim_analysis::run::NEVER;
 use locksim_model::causes::ObservedFault;
-use locksim_model::protocol::RenewalRetry;
+
 use locksim_model::{ClientId, Extent, FaultKind, Target};
 
 use super::{VerdictWriter, sentence};
@@ -15,9 +13,6 @@ use crate::text::names::{format_thousands, nowrap_duration, server_name};
 use crate::text::phrases::{format_approx, format_duration, spell_number};
 use crate::text::precision::format_exact;
 use crate::text::services::{ReleaseText, clock_clause, release_text};
-
-/// The usual link between a cause and its effect.
-const SO: &str = ", so";
 
 impl VerdictWriter<'_> {
     /// Describes a fault as it turned out, which is more specific than how it was configured.
@@ -82,7 +77,7 @@ impl VerdictWriter<'_> {
         }
     }
 
-    fn lease(&self) -> String {
+    pub(super) fn lease(&self) -> String {
         format_duration(self.setup.granted_lease())
     }
 
@@ -301,128 +296,6 @@ impl VerdictWriter<'_> {
                 )
             }
             LockEnd::ReleasedAtShutdown => format!("{holder} releases the lock as it exits"),
-        }
-    }
-
-    fn expiry(&self, holder: ClientId, cause: ExpiryCause, timer: ExpiryTimer) -> String {
-        let (service, lease, write) = (self.service.name, self.lease(), self.write_noun());
-        let mut expires = match timer.waiter {
-            Some(waiter) => {
-                format!("{waiter} sees the Lease unchanged for {lease}")
-            }
-            None => (self.service.mechanisms.expiry)(self.setup.granted_lease()),
-        };
-        if timer.on_all_servers {
-            expires += &format!(" on all {} servers", spell_number(self.setup.servers().into()));
-        }
-        let restart = timer.restarted_by.map(fault_noun).map(|fault| match timer.waiter {
- Some(waiter) => format!("{waiter} sees the last renewal only after the {fault}, and counts {lease} from then"),
- None => format!("{service} restarts every lease after the {fault}, so the lock stays held until {expires}"), });
-        let is_in_time = self.run.workload().is_scheduled() && self.run.trace.outcome.missed == 0;
-        let is_silent = matches!(
-            cause,
-            ExpiryCause::Dead | ExpiryCause::Silenced(FaultKind::Pause | FaultKind::Partition)
-        );
-        let (reason, link) = match cause {
-            _ if let (true, Some(waiter), None) = (is_silent, timer.waiter, &restart) => {
-                return format!(
-                    "no server expires a Lease, but {waiter} sees it unchanged for {lease}, and may then take it over"
-                );
-            }
-            ExpiryCause::Silenced(FaultKind::Pause) => {
-                (format!("{service} cannot tell a paused client from a dead one"), SO)
-            }
-            ExpiryCause::Silenced(FaultKind::Partition) => {
-                (format!("{service} cannot tell a partitioned client from a dead one"), SO)
-            }
-            ExpiryCause::Silenced(FaultKind::SplitBrain) => {
-                (format!("{holder}’s renewals do not reach the new primary"), SO)
-            }
-            ExpiryCause::Silenced(kind) if timer.is_in_outage => {
-                (format!("the lease keeps counting down during the {}", fault_noun(kind)), SO)
-            }
-            ExpiryCause::Silenced(_) => (format!("no renewal from {holder} succeeds in time"), SO),
-            ExpiryCause::Remainder(kind, left) => (
-                format!(
-                    "only {} of the lease is left when the {} begins",
-                    format_duration(left),
-                    fault_noun(kind)
-                ),
-                SO,
-            ),
-            ExpiryCause::NoRetry(_)
-                if self.setup.client_rules.keys().renewal_retry == RenewalRetry::Never =>
-            {
-                (format!("{holder}’s library never retries a failed renewal"), SO)
-            }
-            ExpiryCause::NoRetry(kind) => (
-                format!(
-                    "after the {}, {holder}’s library does not renew in time",
-                    fault_noun(kind)
-                ),
-                SO,
-            ),
-            ExpiryCause::GivenUp => {
-                (format!("{holder} has given up on the lock and no longer renews it"), SO)
-            }
-            ExpiryCause::SlowRenewal => {
-                (format!("{holder}’s next renewal would come too late"), SO)
-            }
-            ExpiryCause::NotRenewed => {
-                (format!("nothing renews the lock, and {holder} is not done"), " when")
-            }
-            ExpiryCause::FaultPlusWork { kind, rest, could_renew } => {
-                let renewal = if could_renew { ", which nothing renews" } else { "" };
-                return format!(
-                    "the {} plus {} of work and messages outlasts the {lease} lease{renewal}",
-                    fault_noun(kind),
-                    format_duration(rest)
-                );
-            }
-            ExpiryCause::WriteInFlight => {
-                (format!("nothing renews the lock while the {write} is in flight"), SO)
-            }
-            ExpiryCause::Dead => (
-                format!("{service} cannot tell a dead client from a slow one"),
-                ", and waits until",
-            ),
-            ExpiryCause::NotReleased => {
-                (format!("{holder} does not release the lock"), ", so it stays held until")
-            }
-            ExpiryCause::ReleaseLost if is_in_time && restart.is_none() => {
-                let next = if timer.is_in_outage {
-                    "The outage ends before the next job is due"
-                } else {
-                    "The lock is therefore free for the next job"
-                };
-                return format!("{expires} before the release gets through. {next}");
-            }
-            ExpiryCause::ReleaseLost if timer.is_in_outage => (
-                format!("{holder}’s release does not get through in time"),
-                ", but that delays nobody: during the outage,",
-            ),
-            ExpiryCause::ReleaseLost => (
-                format!("{holder}’s release does not get through"),
-                ", so the lock stays held until",
-            ),
-            ExpiryCause::SlowRelease => {
-                (format!("{holder} has stopped working, but its release has not arrived"), " when")
-            }
-            ExpiryCause::MinimumHold => (
-                format!(
-                    "{holder} defers its release for a minimum hold of {}",
-                    format_duration(self.setup.workload.min_hold())
-                ),
-                ", and before that",
-            ),
-            ExpiryCause::Unused => (
-                format!("{holder} does not learn in time that it has the lock"),
-                ", which blocks every client until",
-            ),
-        };
-        match restart {
-            Some(restart) => format!("{reason}. {}", sentence(&restart)),
-            None => format!("{reason}{link} {expires}"),
         }
     }
 

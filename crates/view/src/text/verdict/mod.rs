@@ -1,5 +1,6 @@
 //! The verdict: the outcome of a run, the steps that lead to it, and notes.
 
+mod expiry;
 mod headline;
 mod holder;
 mod notes;

@@ -4,7 +4,8 @@ use locksim_analysis::diagnosis::Cause;
 use locksim_analysis::explanation::{
     DowntimeCause, Headline, LockEnd, Note, RetryOutcome, StepdownEffect,
 };
-use locksim_model::{ClientId, Duration, Time};
+use locksim_analysis::run::RejectedWrite;
+use locksim_model::{ClientId, Duration, Time, WorkloadKind};
 use locksim_params::schema::name;
 use locksim_params::{ClientABehavior, Key};
 
@@ -45,13 +46,7 @@ impl VerdictWriter<'_> {
                 self.headline(&Headline::WorkOverlap(overlap.clone())),
                 self.stop_reason(*reason)
             ),
-            Note::Rejection(rejected) => {
-                let result = if is_job { "no email arrives twice" } else { "nothing is lost" };
-                format!(
-                    "{result}. {}",
-                    describe_rejection(&rejected.write, rejected.reason, self.setup)
-                )
-            }
+            Note::Rejection(rejected) => self.rejection_note(rejected),
             Note::Restored(clients) => {
                 format!(
                     "{} also overwritten, but a later write restores the data",
@@ -85,8 +80,8 @@ impl VerdictWriter<'_> {
                 "{client}’s {} arrives late, when {client} can no longer rely on the lock, but happens to collide with no other",
                 self.write_noun()
             ),
-            Note::SparedWaiter { writer, lateness, waiter } => format!(
-                "{writer} writes without the lock, {} after losing it. {waiter}’s write would be lost if {waiter} had kept trying",
+            Note::SparedWaiter { writer, lateness, waiter, victim } => format!(
+                "{writer} writes without the lock, {} after losing it. {victim}’s write would be lost if {waiter} had kept trying",
                 format_approx(*lateness)
             ),
             Note::NeverResumes(client) => format!(
@@ -113,9 +108,7 @@ impl VerdictWriter<'_> {
             Note::Downtime { duration, faults, causes, is_partial } => {
                 self.downtime(*duration, faults, causes, *is_partial)
             }
-            Note::LeadsAgain(leader) => {
-                format!("{leader} later leads again, because its session has survived")
-            }
+            Note::ReusesLock(holder) => reuse_clause(*holder, self.run.workload()),
             Note::LeaderChanges(leader) => {
                 format!("at another time, {leader} takes over as leader")
             }
@@ -124,6 +117,15 @@ impl VerdictWriter<'_> {
                 format_duration(self.run.trace.end.since(Time::ZERO))
             ),
         })
+    }
+
+    fn rejection_note(&self, rejected: &RejectedWrite) -> String {
+        let result = if self.run.workload().is_scheduled() {
+            "no email arrives twice"
+        } else {
+            "nothing is lost"
+        };
+        format!("{result}. {}", describe_rejection(&rejected.write, rejected.reason, self.setup))
     }
 
     /// Lists causes. Equal ones are merged, as in "A pauses for 8 s twice".
@@ -209,6 +211,18 @@ impl VerdictWriter<'_> {
     }
 }
 
+fn reuse_clause(holder: ClientId, workload: WorkloadKind) -> String {
+    match workload {
+        WorkloadKind::Leader => format!("{holder} later leads again, because it has kept the lock"),
+        WorkloadKind::Cron => {
+            format!("the lock stays with {holder}, which reuses it for its next job")
+        }
+        WorkloadKind::Update => {
+            format!("the lock stays with {holder}, which reuses it when it retries")
+        }
+    }
+}
+
 fn stepdown_clause(effect: StepdownEffect) -> &'static str {
     match effect {
         StepdownEffect::Unnecessary => {
@@ -239,6 +253,6 @@ fn retry_clause(client: ClientId, outcome: RetryOutcome) -> String {
 /// a second capital, keeps its spelling.
 fn lowercase_first_word(sentence: &str) -> String {
     let (word, rest) = sentence.split_once(' ').unwrap_or((sentence, ""));
-    let is_name = word.chars().skip(1).any(char::is_uppercase);
-    format!("{} {rest}", if is_name { word.into() } else { word.to_lowercase() })
+    let is_name = word.chars().skip(1).any(|letter| letter.is_ascii_uppercase());
+    format!("{} {rest}", if is_name { word.into() } else { word.to_ascii_lowercase() })
 }

@@ -87,6 +87,10 @@ impl VerdictWriter<'_> {
                     _ => String::new(),
                 };
                 let state = match blocker {
+                    Some(Blocker::Holder(holder)) if profile.expires() => format!(
+                        ", while {holder} still holds it with a lease of {}",
+                        format_duration(profile.granted_lease)
+                    ),
                     Some(Blocker::Holder(holder)) => format!(", while {holder} still holds it"),
                     Some(Blocker::Outage) => ", before the outage is over".into(),
                     _ => String::new(),
@@ -200,10 +204,12 @@ impl VerdictWriter<'_> {
                 )
             }
             (Some(TakeoverDelay::BlockedRelease), None) => {
-                format!("once {backend} is back, the release gets through, and {client}")
+                format!(
+                    "once {backend} is back, the next retry of the release gets through, and {client}"
+                )
             }
             (Some(TakeoverDelay::BlockedRelease), Some(wait)) => format!(
-                "the release gets through when {backend} is back. After waiting {wait}, {client}"
+                "the release gets through at its first retry after {backend} is back. After waiting {wait}, {client}"
             ),
             (Some(TakeoverDelay::SuspendedLease), _) => {
                 let release = self.waiter(client, Some(TakeoverDelay::BlockedRelease), wait);

@@ -354,7 +354,7 @@ fn leaders_that_restore_their_writes_are_not_said_to_lose_them() {
 fn release_that_arrives_after_the_expiry_is_not_said_to_be_lost() {
     assert_explains(
         "service=redis&workload=cron&scenario=outage",
-        &["expires before the release gets through", "before the next job"],
+        &["no retry frees the lock before", "before the next job"],
         &["never"],
     );
 }
@@ -376,6 +376,24 @@ fn log_does_not_fold_a_job_into_one_that_was_revoked() {
 #[test]
 fn log_shows_a_delayed_write() {
     assert_logs("scenario=delay", &["A’s write is held up"], &[]);
+}
+
+#[test]
+fn release_that_is_never_retried_leaves_the_lock_for_the_next_job() {
+    assert_explains(
+        "service=kubernetes&workload=cron&scenario=outage&lease=15",
+        &["reuses it for its next job"],
+        &["retrying"],
+    );
+}
+
+#[test]
+fn blocked_release_waits_for_its_next_retry() {
+    assert_explains(
+        "service=postgres&scenario=outage&pause=57.6",
+        &["first retry after PostgreSQL is back"],
+        &[],
+    );
 }
 
 fn runs() -> impl Iterator<Item = Run> {

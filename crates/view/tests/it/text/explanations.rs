@@ -339,7 +339,7 @@ fn phrases_for_violation(property: Property) -> &'static [&'static str] {
             "does not run for",
             "No other job starts",
             "email is never sent",
-            "email never arrives",
+            "email is never delivered",
         ],
         Property::Stepdown => &["step down", "steps down"],
         _ => &[],
