@@ -13,9 +13,14 @@ const next = (page: Page) => page.locator("#simulator [data-id=next]");
 const snapshot = (page: Page) =>
   page.evaluate(() => [
     document.querySelector<HTMLCanvasElement>("#simulator canvas")?.toDataURL(),
-    ...[".cap", ".explanation", ".reason", "[data-tone=failure] .cap", "[data-tone=luck] .cap", "[data-tone=safe] .cap"].map(
-      (it) => document.querySelector(`#simulator ${it}`)?.textContent,
-    ),
+    ...[
+      ".cap",
+      ".explanation",
+      ".reason",
+      "[data-tone=failure] .cap",
+      "[data-tone=luck] .cap",
+      "[data-tone=safe] .cap",
+    ].map((it) => document.querySelector(`#simulator ${it}`)?.textContent),
   ]);
 
 for (const query of [
