@@ -3,7 +3,7 @@
 use locksim_model::causes::FailedMessages;
 use locksim_model::event::{LockEndReason, MessageTopic, Period};
 use locksim_model::fact::MessageFate;
-use locksim_model::{EventKind, Route, Time};
+use locksim_model::{EventKind, Route, RunEndReason, Time};
 
 use crate::run::Run;
 use crate::sort::CompactSort as _;
@@ -31,8 +31,8 @@ pub enum OmissionKind {
     Jobs {
         /// The first missed job.
         first: Period,
-        /// The last missed job, which may equal `first`.
-        last: Period,
+        /// The last missed job, which may equal `first`, or `None` if the job never runs again.
+        last: Option<Period>,
     },
 }
 
@@ -60,10 +60,16 @@ pub fn omissions(run: &Run) -> Vec<Omission> {
         let next = run
             .next_event(0, |event| event.kind == EventKind::PeriodBegan { period: first.next() });
         let at = next.map_or(run.trace.end, |next| events[next].at);
+        let delivers_later_job = |kind| match kind {
+            EventKind::WriteAccepted { write, .. } => write.period > Some(last),
+            _ => false,
+        };
+        let resumes = run.trace.outcome.ending != RunEndReason::Deadlock
+            || events.iter().any(|event| delivers_later_job(event.kind));
         all.push(Omission {
             next_event: next.unwrap_or(events.len()),
             at,
-            kind: OmissionKind::Jobs { first, last },
+            kind: OmissionKind::Jobs { first, last: resumes.then_some(last) },
         });
     }
     all.compact_sort_by_key(|omission| (omission.next_event, omission.at));

@@ -225,10 +225,10 @@ pub fn service_faults(trace: &Trace) -> Vec<ServiceFault> {
             }
             _ => continue,
         };
-        let stranded_client =
-            trace.effects_of(event).iter().find_map(|effect| effect.kind.client_on_old_primary());
+        let effects = || trace.effects_of(event).iter().map(|effect| effect.kind);
         service_faults.push(ServiceFault {
-            stranded_client,
+            stranded_client: effects().find_map(|kind| kind.client_on_old_primary()),
+            removes_key: effects().any(|kind| matches!(kind, EventKind::KeyRemoved { .. })),
             event,
             kind,
             server,

@@ -153,6 +153,8 @@ pub struct ServerKey {
 pub struct ServiceFault {
     /// The client that stays connected to the old primary, if the fault is a split brain.
     pub stranded_client: Option<ClientId>,
+    /// Whether the server loses a key as the fault begins.
+    pub removes_key: bool,
     /// The index of the trace event with which the fault begins.
     pub event: usize,
     /// The kind of fault.

@@ -3,30 +3,22 @@
 use locksim_analysis::annotation::OmissionKind;
 use locksim_model::causes::FailedMessages;
 use locksim_model::fact::{MessageFate, MessageHeader};
-use locksim_model::{EventKind, FaultKind, RunEndReason, Trace};
+use locksim_model::{FaultKind, Trace};
 
 use crate::text::faults::{fault_noun, message_name};
 use crate::text::names::{capitalize, format_instant};
 
 /// Returns the line of the log for something that fails to happen.
 pub fn describe_omission(omission: OmissionKind, trace: &Trace) -> String {
-    let is_final = |job| {
-        let delivers_later_job = |kind| match kind {
-            EventKind::WriteAccepted { write, .. } => write.period > Some(job),
-            _ => false,
-        };
-        trace.outcome.ending == RunEndReason::Deadlock
-            && !trace.events.iter().any(|event| delivers_later_job(event.kind))
-    };
     match omission {
         OmissionKind::Messages(streak) => describe_streak(streak, trace),
-        OmissionKind::Jobs { first, last } if is_final(last) => {
+        OmissionKind::Jobs { first, last: None } => {
             format!("Job {first} is missed, as every later job will be.")
         }
-        OmissionKind::Jobs { first, last } if first == last => {
+        OmissionKind::Jobs { first, last: Some(last) } if first == last => {
             format!("Job {first} is missed: its email is never delivered.")
         }
-        OmissionKind::Jobs { first, last } => format!(
+        OmissionKind::Jobs { first, last: Some(last) } => format!(
             "Job {first} is missed, as every job up to job {last} will be: their emails are never delivered."
         ),
     }

@@ -2,7 +2,7 @@
 
 use locksim_analysis::Run;
 use locksim_analysis::run::{NEVER, Overlap, ServiceFault, ServiceFaultKind, Tenure};
-use locksim_model::{ClientId, Duration, Event, EventKind, WorkloadKind};
+use locksim_model::{ClientId, Duration, WorkloadKind};
 
 use super::{LabelVariants, label_variants};
 use crate::text::names::{backend_name, join_clients, server_name, service_name};
@@ -47,7 +47,6 @@ pub fn tenure(run: &Run, tenure: &Tenure, renewals: usize) -> LabelVariants {
 
 /// Labels a lock service fault and its effect on the holder.
 pub fn service_fault(run: &Run, fault: &ServiceFault) -> LabelVariants {
-    let removes_key = |event: &Event| matches!(event.kind, EventKind::KeyRemoved { .. });
     let displaced = run.displaced_holder(fault.event).map(|holder| holder.client);
     let server = server_name(fault.server, run.setup());
     let service = service_name(run.setup().service.kind());
@@ -55,9 +54,7 @@ pub fn service_fault(run: &Run, fault: &ServiceFault) -> LabelVariants {
     // The row of the majority shows the effect on a multi-server lock.
     let effect = match (displaced, run.multi_server_count()) {
         (Some(client), None) => format!(": {client}’s lock is lost"),
-        _ if run.trace.effects_of(fault.event).iter().any(removes_key) => {
-            ": the key is gone".into()
-        }
+        _ if fault.removes_key => ": the key is gone".into(),
         _ => String::new(),
     };
 
