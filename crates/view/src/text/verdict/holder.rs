@@ -119,7 +119,7 @@ impl VerdictWriter<'_> {
                 )
             }
             Disruption::BareMajority => format!(
-                "the lock needs a key on {0} of {1} servers, and {holder} can reach exactly {0}",
+                "the lock needs a key on {0} of {1} servers, and {holder} can reach only {0}",
                 spell_number(profile.majority().into()),
                 spell_number(profile.servers.into())
             ),

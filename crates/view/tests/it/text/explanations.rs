@@ -26,7 +26,7 @@ fn redlock_clock_jump_expires_the_key_that_the_next_client_needs() {
     assert_explains(
         "service=redlock&scenario=clock-jump",
         &[
-            "A can reach exactly three",
+            "A can reach only three",
             "redis 3",
             "key expires there",
             "majority (servers 3, 4 and 5)",
@@ -277,7 +277,7 @@ fn phrases_for(cause: Cause, run: &Run) -> Vec<String> {
             FaultKind::Crash => &["crashes"],
             FaultKind::Delay => &["is delayed by", "network delays"],
             FaultKind::MessageLoss => &["never arrives", "network drops"],
-            FaultKind::Partition => &["is partitioned", "can reach exactly"],
+            FaultKind::Partition => &["is partitioned", "can reach only"],
             FaultKind::ClockJump => &["jumps ahead", "set ahead", "ppm fast"],
             FaultKind::ClockRollback => &["set back"],
             FaultKind::Restart => &["crashes", "restarts", "goes down"],

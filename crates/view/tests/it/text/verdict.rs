@@ -110,7 +110,7 @@ fn verdict_blames_fault_that_caused_violation_not_earliest_fault() {
         (
             "service=redlock&faults=partition:A-redis4:0,partition:A-redis5:0,partition:B-redis1:0,\
              jump:redis3:acquired:6",
-            "A can reach exactly three",
+            "A can reach only three",
         ),
     ] {
         let verdict = verdict_text(&run_query(&format!("scenario=custom&{faults}")));
