@@ -60,12 +60,8 @@ pub fn omissions(run: &Run) -> Vec<Omission> {
         let next = run
             .next_event(0, |event| event.kind == EventKind::PeriodBegan { period: first.next() });
         let at = next.map_or(run.trace.end, |next| events[next].at);
-        let delivers_later_job = |kind| match kind {
-            EventKind::WriteAccepted { write, .. } => write.period > Some(last),
-            _ => false,
-        };
         let resumes = run.trace.outcome.ending != RunEndReason::Deadlock
-            || events.iter().any(|event| delivers_later_job(event.kind));
+            || run.accepted_writes.iter().any(|email| email.write.period > Some(last));
         all.push(Omission {
             next_event: next.unwrap_or(events.len()),
             at,

@@ -9,7 +9,6 @@ use locksim_model::{ClientId, EventKind, OutcomeClass, Property, Time};
 
 use super::downtime::Downtime;
 use super::ending::{self, unread_writes};
-
 use super::holder::{Fate, Holder, affects};
 use super::rival::{self, Succession};
 use super::step::{

@@ -164,8 +164,7 @@ pub(super) fn recovery(run: &Run, holder: &Holder) -> Option<Step> {
     let has_own_limit =
         run.setup().renewal_deadline().is_some() || holder.attempt.lease_expired_at.is_some();
     let event = run.next_event(fault.end_event?, |event| {
-        (event.client(), event.attempt) == (Some(holder.client), Some(holder.attempt.number))
-            && matches!(event.kind, EventKind::Renewed { .. })
+        holder.attempt.includes(event) && matches!(event.kind, EventKind::Renewed { .. })
     })?;
     (would_stop && has_own_limit && fault.fault.kind != FaultKind::Pause)
         .then_some(Step { event, kind: StepKind::Ending(holder.client, Ending::Recovers) })

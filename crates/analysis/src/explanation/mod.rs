@@ -7,7 +7,6 @@
 mod chain;
 mod downtime;
 mod ending;
-
 mod headline;
 mod holder;
 mod notes;

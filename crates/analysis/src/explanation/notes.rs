@@ -215,7 +215,6 @@ struct Notes<'a> {
     run: &'a Run,
     builder: &'a ChainBuilder<'a>,
     chain: &'a Chain,
-
     /// The causes that a note has stated.
     noted: Vec<Cause>,
     list: Vec<Note>,

@@ -5,7 +5,6 @@ use locksim_model::event::{AbortReason, LockEndReason, MessageTopic, Period, Ski
 use locksim_model::{ClientId, Duration, Event, EventKind, FaultKind, StorageCheck, Time};
 
 use super::downtime::{Downtime, DowntimeCause};
-
 use super::holder::Holder;
 use super::step::{
     Blocker, Missed, Rival, RivalAction, Step, StepKind, Takeover, TakeoverDelay, TokenPair,

@@ -7,7 +7,6 @@ use super::chain::Chain;
 use super::headline::Headline;
 use super::notes::Note;
 use super::step::StepKind;
-
 use crate::run::Run;
 
 /// The tone of a headline.

@@ -47,8 +47,7 @@ impl Run {
 
     /// Returns whether `attempt` sent a write.
     pub fn is_sent_in(&self, write: &SentWrite, attempt: &ClientAttempt) -> bool {
-        let event = &self.trace.events[write.event];
-        (event.client(), event.attempt) == (Some(attempt.id), Some(attempt.number))
+        attempt.includes(&self.trace.events[write.event])
     }
 
     /// Returns the writes of an attempt that storage accepts.
@@ -62,10 +61,7 @@ impl Run {
     /// Returns the attempt during which a client's event occurs.
     pub fn attempt_of(&self, event: usize) -> &ClientAttempt {
         let event = &self.trace.events[event];
-        let is_own = |attempt: &&ClientAttempt| {
-            (event.client(), event.attempt) == (Some(attempt.id), Some(attempt.number))
-        };
-        self.attempts().find(is_own).unwrap_or(&self.first_attempts[0])
+        self.attempts().find(|attempt| attempt.includes(event)).unwrap_or(&self.first_attempts[0])
     }
 
     /// Returns when and why a holder's renewal fails, if the holder never renews again.

@@ -7,7 +7,6 @@ mod failover;
 mod holders;
 mod progress;
 mod reads;
-
 mod state;
 mod types;
 

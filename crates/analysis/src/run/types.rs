@@ -5,7 +5,7 @@ use locksim_model::event::{
     AbortReason, Attempt, LockEndReason, MessageTopic, Period, RejectReason, Token, Version, Write,
 };
 use locksim_model::fault::{ClockDirection, Ppm};
-use locksim_model::{ClientId, Duration, Interval, Route, ServerId, Time};
+use locksim_model::{ClientId, Duration, Event, Interval, Route, ServerId, Time};
 
 use super::NEVER;
 
@@ -255,6 +255,11 @@ pub struct Overlap {
 }
 
 impl ClientAttempt {
+    /// Returns whether the client performs `event` during this attempt.
+    pub(crate) fn includes(&self, event: &Event) -> bool {
+        (event.client(), event.attempt) == (Some(self.id), Some(self.number))
+    }
+
     /// Returns whether any fault affected this attempt.
     pub fn has_faults(&self) -> bool {
         let interval_faults = self.pauses.len() + self.hangs.len() + self.partitions.len();

@@ -126,7 +126,6 @@ impl ChainBuilder<'_> {
         let holder = self.holder(index);
         let Fate { disruption, lock } = holder.fate();
         // The holder runs an earlier job than the one that is missed.
-
         Some(
             Chain::new([disruption, lock, Some(skip)], Some(index))
                 .with_first_step(holder.job_start()),

@@ -6,7 +6,6 @@ use locksim_model::service::LeaseClock;
 use locksim_model::{EventKind, FaultKind, RenewalPolicy, Target, Time};
 
 use super::{Fate, Holder};
-
 use crate::explanation::step::{Leeway, Protection, Step, StepKind};
 use crate::run::NEVER;
 
