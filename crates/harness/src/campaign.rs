@@ -7,7 +7,7 @@ use std::thread;
 
 use anyhow::{Context as _, Result, ensure};
 use locksim_conformance::campaign::{
-    self, AllowedOutcomes, Campaign, CampaignRun, Judgment, Verdict, draw_cases,
+    self, AllowedOutcomes, Campaign, CampaignRun, Judgment, MissKind, Verdict, draw_cases,
 };
 use locksim_conformance::clients::{Case, Prediction};
 use locksim_conformance::history::{Action, Entry, History};
@@ -171,6 +171,9 @@ fn report(campaign: &Campaign) -> Result<()> {
             Err(error) => println!("not carried out: ?{}\n    {error}", run.query),
             Ok(judgment) if judgment.is_notable() => {
                 println!("{}: ?{}\n    real:    {}", judgment.verdict, run.query, judgment.real);
+                if judgment.miss_kind == Some(MissKind::Safety) {
+                    println!("    SAFETY:  the model rules out this overlap or late write");
+                }
                 judgment.allowed.iter().for_each(|it| println!("    allowed: {it}"));
                 judgment.exceeded_limit.iter().for_each(|it| println!("    LIMIT:   {it}"));
                 judgment.history.iter().for_each(|it| println!("    history: {}", describe(it)));
@@ -197,9 +200,10 @@ fn report(campaign: &Campaign) -> Result<()> {
     let exceeding = campaign.judgments().filter(|(_, it)| it.exceeded_limit.is_some()).count();
     ensure!(total.judged() > 0, "no run could be carried out");
     ensure!(
-        total.unsafe_misses + exceeding == 0,
-        "unsafe misses: {}; runs that exceed a limit: {exceeding}",
-        total.unsafe_misses
+        total.safety_misses + total.downtime_misses + exceeding == 0,
+        "misses of safety: {}; misses of downtime: {}; runs that exceed a limit: {exceeding}",
+        total.safety_misses,
+        total.downtime_misses
     );
     Ok(())
 }

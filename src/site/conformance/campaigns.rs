@@ -1,7 +1,7 @@
 //! Renders the published campaigns of random faults.
 
 use askama::Template;
-use locksim_conformance::campaign::{Campaign, CampaignRun, Judgment, Score, Verdict};
+use locksim_conformance::campaign::{Campaign, CampaignRun, Judgment, MissKind, Score, Verdict};
 use locksim_conformance::clients::{SEED_COUNT, tolerance};
 use locksim_model::{FaultKind, WorkloadKind};
 use locksim_params::library::LibrarySpec;
@@ -74,12 +74,19 @@ fn fault_label(kind: FaultKind) -> &'static str {
     }
 }
 
-/// Groups the runs that have this verdict and need attention by their cause, largest group first.
-fn miss_groups(campaign: &Campaign, verdict: Verdict) -> Vec<MissGroup<'_>> {
+/// Groups the runs that have this verdict and kind of miss, and need attention, by their cause. The
+/// largest group comes first.
+fn miss_groups(
+    campaign: &Campaign,
+    verdict: Verdict,
+    kind: Option<MissKind>,
+) -> Vec<MissGroup<'_>> {
     let causes = campaign.causes.iter().map(|(title, text)| (Some(title.as_str()), text.as_str()));
     let groups = causes.chain([(None, "")]).map(|(title, explanation)| {
         let is_member = |(run, judgment): &(&CampaignRun, &Judgment)| {
-            judgment.verdict == verdict && judgment.is_notable() && run.cause.as_deref() == title
+            (judgment.verdict, judgment.miss_kind) == (verdict, kind)
+                && judgment.is_notable()
+                && run.cause.as_deref() == title
         };
         let misses = campaign.judgments().filter(is_member).collect();
         MissGroup { title: title.unwrap_or_default(), explanation, misses }

@@ -36,6 +36,16 @@ impl fmt::Display for Verdict {
     }
 }
 
+/// The respect in which an [unsafe miss](Verdict::UnsafeMiss) is worse than the model allows.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum MissKind {
+    /// The run has an overlap, a late write or a combination of both that no simulated run has.
+    Safety,
+    /// The model allows the run’s overlap and late write, but only with less downtime.
+    Downtime,
+}
+
 /// The outcomes that the model allows for a run.
 #[derive(Clone, Debug)]
 pub struct AllowedOutcomes {
@@ -77,6 +87,13 @@ impl AllowedOutcomes {
         } else {
             Verdict::UnsafeMiss
         }
+    }
+
+    /// Classifies a real outcome, or returns `None` if it is not an unsafe miss.
+    pub fn miss_kind(&self, real: &Findings) -> Option<MissKind> {
+        let allows_violations = self.outcomes.iter().any(|model| real.is_at_least_as_safe(model));
+        let kind = if allows_violations { MissKind::Downtime } else { MissKind::Safety };
+        (self.verdict(real) == Verdict::UnsafeMiss).then_some(kind)
     }
 }
 

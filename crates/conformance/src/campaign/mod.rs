@@ -10,7 +10,7 @@ mod limits;
 use std::collections::BTreeMap;
 use std::fmt;
 
-pub use allowed::{AllowedOutcomes, Verdict};
+pub use allowed::{AllowedOutcomes, MissKind, Verdict};
 pub use draw::{draw_cases, predicts_lost_lock};
 pub use limits::{exceeded_limit, exceeded_limit_in_findings};
 use locksim_model::FaultKind;
@@ -68,6 +68,9 @@ pub struct CampaignRun {
 pub struct Judgment {
     /// Whether the model allowed the outcome.
     pub verdict: Verdict,
+    /// What was worse than the model allowed. Present only for an unsafe miss.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub miss_kind: Option<MissKind>,
     /// What the judge found in the real history.
     pub real: Findings,
     /// A description of the outcomes that the model allowed. Present only for a miss.
@@ -89,6 +92,7 @@ impl Judgment {
         let verdict = allowed.verdict(&real);
         Judgment {
             verdict,
+            miss_kind: allowed.miss_kind(&real),
             real,
             allowed: (verdict != Verdict::Agrees).then(|| allowed.to_string()),
             exceeded_limit: exceeded_limit(run.setup(), &history),
@@ -132,10 +136,16 @@ impl Campaign {
         let count = |verdict| {
             self.runs.iter().filter(|it| it.verdict() == verdict && predicate(it)).count()
         };
+        let misses = |kind| {
+            self.judgments()
+                .filter(|(run, judgment)| judgment.miss_kind == Some(kind) && predicate(run))
+                .count()
+        };
         Score {
             agreeing: count(Some(Verdict::Agrees)),
             conservative: count(Some(Verdict::ConservativeMiss)),
-            unsafe_misses: count(Some(Verdict::UnsafeMiss)),
+            safety_misses: misses(MissKind::Safety),
+            downtime_misses: misses(MissKind::Downtime),
             failed: count(None),
         }
     }
@@ -182,8 +192,10 @@ pub struct Score {
     pub agreeing: usize,
     /// The runs that went better than the model allows.
     pub conservative: usize,
-    /// The runs that went worse than the model allows.
-    pub unsafe_misses: usize,
+    /// The runs with an overlap or a late write that the model rules out.
+    pub safety_misses: usize,
+    /// The other runs that went worse than the model allows, by having more downtime.
+    pub downtime_misses: usize,
     /// The runs that the harness could not carry out.
     pub failed: usize,
 }
@@ -191,7 +203,7 @@ pub struct Score {
 impl Score {
     /// Returns the number of runs that were carried out.
     pub fn judged(&self) -> usize {
-        self.agreeing + self.conservative + self.unsafe_misses
+        self.agreeing + self.conservative + self.safety_misses + self.downtime_misses
     }
 
     /// Returns the share of the judged runs that agree, such as “95.2%”.
@@ -204,10 +216,10 @@ impl Score {
 
 impl fmt::Display for Score {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Score { agreeing, conservative, unsafe_misses, failed } = self;
+        let Score { agreeing, conservative, safety_misses, downtime_misses, failed } = self;
         write!(
             out,
-            "{agreeing} of {} agree ({}); {unsafe_misses} unsafe, {conservative} conservative, {failed} not carried out",
+            "{agreeing} of {} agree ({}); misses: {safety_misses} of safety, {downtime_misses} of downtime, {conservative} conservative; {failed} not carried out",
             self.judged(),
             self.agreement()
         )
