@@ -49,6 +49,8 @@ pub enum Assumption {
     SlowNotification(Duration),
     /// The library takes as long as it can to retry a failed renewal.
     SlowRenewalRetry,
+    /// The library's last retry of a renewal hangs until this long after the lease has expired.
+    SlowLastRetry(Duration),
     /// The library stops retrying a renewal this long before its deadline.
     EarlyDeadline(Duration),
     /// Clients wait for a reply that takes longer than their request timeout, which is this.
@@ -105,6 +107,7 @@ impl Assumption {
             SlowNotification(rules.sessions().notification_delay),
             EarlyDeadline(rules.sessions().deadline_margin),
             SlowRenewalRetry,
+            SlowLastRetry(rules.keys().last_retry_overrun),
             CommandStops,
             DatabaseStops,
             UnshiftedTimer,
@@ -160,7 +163,16 @@ impl Assumption {
             (SlowNotification(_), ClientRules::Sessions(rules)) => {
                 rules.notification_delay = Duration::ZERO
             }
-            (SlowRenewalAfterPause(_) | SlowRenewalRetry | SlowNotification(_), _) => {}
+            (SlowLastRetry(_), ClientRules::Keys(rules)) => {
+                rules.last_retry_overrun = Duration::ZERO
+            }
+            (
+                SlowRenewalAfterPause(_)
+                | SlowRenewalRetry
+                | SlowLastRetry(_)
+                | SlowNotification(_),
+                _,
+            ) => {}
             (
                 ImmediatePromotion | NoRestart | FullGracePeriod | OwnRetryLoop | RetriesAfterError
                 | OwnLeaseTimer | NoLeaseTimer | StretchedTimeout(_) | EarlyDeadline(_)
@@ -260,7 +272,9 @@ impl Assumption {
                     && run.attempts().any(ClientAttempt::continues_without_lock)
             }
             SlowRenewalAfterPause(_) => renewals.any(|streak| streak.fate == MessageFate::Unsent),
-            SlowRenewalRetry => renewals.any(|streak| streak.fate != MessageFate::Unsent),
+            SlowRenewalRetry | SlowLastRetry(_) => {
+                renewals.any(|streak| streak.fate != MessageFate::Unsent)
+            }
             SlowNotification(_) => hits_holder(&[Pause]),
             CommandStops => service == ServiceKind::Consul && halts_parent(),
             DatabaseStops => run.params().library == Some(LibraryId::Patroni) && halts_parent(),

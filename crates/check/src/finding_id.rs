@@ -79,7 +79,7 @@ keyword_enum! {
         LockLostInFailover = "lock-lost-in-failover",
         /// A partitioned holder keeps working after it has lost the lock.
         WorkAfterLockLoss = "work-after-lock-loss",
-        /// A partitioned leader steps down slightly late, whatever its settings.
+        /// A partitioned leader steps down slightly late, however long its lease is.
         LateStepDown = "late-step-down",
         /// A leader steps down as soon as its requests are refused.
         StepDownOnDisconnect = "step-down-on-disconnect",

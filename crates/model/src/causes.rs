@@ -26,6 +26,8 @@ pub struct Causes {
     pub reads: Vec<ServedRead>,
     /// The renewals that a library has stopped retrying.
     pub abandoned_renewals: Vec<AbandonedRenewal>,
+    /// The first denied renewal of each attempt whose library retries it.
+    pub ignored_denials: Vec<IgnoredDenial>,
 }
 
 impl Causes {
@@ -188,4 +190,18 @@ pub struct AbandonedRenewal {
     pub attempt: Attempt,
     /// Why the library stops.
     pub reason: AbandonReason,
+}
+
+/// A renewal that the service has denied, and that the holder's library retries without telling the
+/// application.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct IgnoredDenial {
+    /// The former holder.
+    pub client: ClientId,
+    /// Its attempt.
+    pub attempt: Attempt,
+    /// When the library receives the denial.
+    pub at: Time,
+    /// The event that follows, or the number of events if none does.
+    pub next_event: usize,
 }

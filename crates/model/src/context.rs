@@ -226,10 +226,43 @@ impl Context<'_> {
         }
     }
 
+    /// Drops a message because of `effect`. After a partition, TCP may [retransmit](Self::retransmit) it.
+    #[cold]
+    pub fn drop_message(&mut self, envelope: Envelope, effect: Effect) {
+        self.fail(&envelope, MessageFate::Dropped, effect);
+        if let Effect::Partition(client, _) = effect {
+            self.network.keep_for_retransmission(envelope);
+            if self.network.transport() == Transport::ReplacedOnTimeout {
+                self.stall(client, &envelope);
+            }
+        }
+    }
+
+    /// Sends again what the partition that has just healed had dropped, if it `is_awaited`.
+    pub fn retransmit(&mut self, is_awaited: &dyn Fn(&Message, &Context) -> bool) {
+        while let Some(envelope) = self.network.take_retransmission() {
+            if is_awaited(&envelope.message, self)
+                && let Some(header) = envelope.header(self.attempts)
+            {
+                self.report(Fact::MessageRetransmitted(header));
+                self.transmit(envelope, Duration::ZERO);
+            }
+        }
+    }
+
+    /// Makes `client` wait for its library's timeout, because this request or reply is held up.
+    fn stall(&mut self, client: ClientId, envelope: &Envelope) {
+        let Some(request_sent_at) = envelope.message.request_time() else { return };
+        let to = Node::Client(client);
+        let from = if envelope.from == to { envelope.to } else { envelope.from };
+        let message = Message::Reply { reply: Reply::Stalled, request_sent_at };
+        self.transmit(Envelope { from, to, message }, Duration::ZERO);
+    }
+
     fn transmit(&mut self, envelope: Envelope, delay: Duration) {
         let arrival = match self.network.send(self.now, &envelope, delay, self.random) {
             Ok(arrival) => arrival,
-            Err(effect) => return self.fail(&envelope, MessageFate::Dropped, effect),
+            Err(effect) => return self.drop_message(envelope, effect),
         };
         if arrival > self.now + self.network.max_latency() + delay
             && let (Node::Client(client), Node::Server(_)) | (Node::Server(_), Node::Client(client)) =
@@ -284,27 +317,11 @@ impl Context<'_> {
                     self.event_queue.schedule(self.now + timeout, end);
                 }
             }
-            (
-                Message::Request { sent_at, .. } | Message::Reply { request_sent_at: sent_at, .. },
-                Transport::ReplacedOnTimeout,
-            ) => {
-                let server =
-                    if envelope.from == Node::Client(client) { envelope.to } else { envelope.from };
-                let stalled = Message::Reply { reply: Reply::Stalled, request_sent_at: sent_at };
-                self.transmit(
-                    Envelope { from: server, to: Node::Client(client), message: stalled },
-                    Duration::ZERO,
-                );
-            }
+            (_, Transport::ReplacedOnTimeout) => self.stall(client, envelope),
             (Message::Request { .. }, Transport::PerRequest { timeout }) => {
                 return delay.filter(|it| *it < timeout);
             }
-            (
-                _,
-                Transport::LongLived { .. }
-                | Transport::ReplacedOnTimeout
-                | Transport::PerRequest { .. },
-            ) => {}
+            (_, Transport::LongLived { .. } | Transport::PerRequest { .. }) => {}
         }
         // Clients retry lock requests on their own, but they send each storage request once and
         // wait indefinitely for the reply. The timeout is therefore set only if no reply will

@@ -104,6 +104,8 @@ pub enum Timer {
     JobDue(Period),
     /// Release the lock now that the minimum hold time has elapsed.
     MinHoldElapsed,
+    /// Shut down, now that the write that was about to be sent has had time to arrive.
+    Shutdown,
     /// Retry an unanswered release.
     RetryRelease,
     /// Pass a notification from the library on to the application.

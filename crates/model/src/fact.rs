@@ -18,6 +18,8 @@ pub enum Fact {
     FaultApplied,
     /// An effect keeps a message from being handled as usual.
     MessageFailed(MessageHeader, MessageFate, Effect),
+    /// TCP sends a message again that the partition that has just healed had dropped.
+    MessageRetransmitted(MessageHeader),
     /// A server starts to time a client's lease.
     LeaseBegan(Lease),
     /// A client that times the holder's lease first sees its latest renewal.
@@ -32,6 +34,8 @@ pub enum Fact {
     KeepaliveTimedOut(Effect),
     /// A holder's library stops retrying its renewal, and assumes that the lock is lost.
     RenewalAbandoned(ClientId, AbandonReason),
+    /// The service denies a holder's renewal, but its library retries instead of reporting the loss.
+    DenialIgnored(ClientId),
     /// Storage serves this client's read.
     ReadServed(ClientId),
 }
@@ -106,6 +110,8 @@ pub enum MessageFate {
     Delayed,
     /// The network drops it.
     Dropped,
+    /// A partition has dropped it, and TCP now sends it again.
+    Retransmitted,
     /// It reaches a server that does not respond.
     Unanswered,
     /// It reaches a server that returns an error or closes the connection.
@@ -145,4 +151,6 @@ pub enum AbandonReason {
     Deadline,
     /// The service keeps returning errors.
     Errors,
+    /// The library was about to try again, but the lease has expired by the client's clock.
+    Expiry,
 }

@@ -105,6 +105,16 @@ counters!(Message {
 });
 
 impl Message {
+    /// Returns when this request to a lock server, or the request that this reply answers, was sent.
+    pub fn request_time(&self) -> Option<Time> {
+        match *self {
+            Message::Request { sent_at, .. } | Message::Reply { request_sent_at: sent_at, .. } => {
+                Some(sent_at)
+            }
+            _ => None,
+        }
+    }
+
     /// Returns the topic of the message.
     pub fn topic(&self) -> MessageTopic {
         match self {
@@ -114,9 +124,9 @@ impl Message {
                 | Request::Confirm(_)
                 | Request::Get
                 | Request::CompareAndSwap { is_renewal: false, .. } => MessageTopic::Request,
-                Request::Renew(_) | Request::CompareAndSwap { is_renewal: true, .. } => {
-                    MessageTopic::Renewal
-                }
+                Request::Reacquire
+                | Request::Renew(_)
+                | Request::CompareAndSwap { is_renewal: true, .. } => MessageTopic::Renewal,
                 Request::Release(_) | Request::Close => MessageTopic::Release,
             },
             Message::Reply { reply, .. } => match reply {
@@ -148,6 +158,8 @@ pub enum Request {
     Confirm(Option<Token>),
     /// Renews the session or lock key.
     Renew(LockValue),
+    /// Acquires the lock again with a new session, after a renewal was denied. It never waits.
+    Reacquire,
     /// Releases the lock and leaves the wait queue.
     Release(LockValue),
     /// Acquires the lock key, unless it was already granted for this job period or a later one.
@@ -192,8 +204,8 @@ pub enum Reply {
     Released,
     /// The service cannot serve the request now.
     Unavailable,
-    /// The request will get no timely reply, and TCP does not retransmit it. No real server sends
-    /// this. It tells a client to wait for its library's timeout instead of resending.
+    /// The request will get no timely reply. No real server sends this. It tells a client to wait for
+    /// its library's timeout instead of resending.
     Stalled,
     /// The current lock record.
     Record {

@@ -2,17 +2,21 @@
 
 use super::fact::Effect;
 use super::fault::Route;
-use super::message::{Envelope, Message};
+use super::message::{Envelope, Message, Reply};
 use super::node::{ClientId, Node, ServerId};
 use super::random::Random;
 use super::time::{Duration, Time};
+use crate::counter::counters;
 
 /// How a client library uses its connections to the lock service, which decides what a delayed or
 /// lost message does to later messages.
+///
+/// On a real connection, TCP retransmits a message that a partition has dropped. It arrives one
+/// latency after the partition heals, unless the client has closed that connection by then.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub enum Transport {
     /// One idealized connection that never breaks. Later messages queue behind a delayed message,
-    /// and are unaffected by a lost one.
+    /// and are unaffected by a lost one. Only the client resends what a partition has dropped.
     #[default]
     Ideal,
     /// The library replaces a connection when a request on it times out. A delay or loss affects
@@ -20,7 +24,8 @@ pub enum Transport {
     ReplacedOnTimeout,
     /// The library opens a connection and a transaction for each request, and gives up after
     /// `timeout`. A fault that is waiting for a message hits that handshake, whatever its
-    /// direction, so the request takes effect late or not at all.
+    /// direction, so the request takes effect late or not at all. The transaction reads the clock
+    /// before it commits, so the lease of a late request counts from when it was sent.
     PerRequest {
         /// How long the library waits for each step of the handshake.
         timeout: Duration,
@@ -33,6 +38,21 @@ pub enum Transport {
         /// lock protocol.
         silence_timeout: Option<Duration>,
     },
+}
+
+impl Transport {
+    /// Returns how long a silent connection stays open after a request on it, even if that has timed out.
+    pub(crate) fn silence_timeout(self) -> Option<Duration> {
+        match self {
+            Transport::LongLived { silence_timeout } => silence_timeout,
+            Transport::Ideal | Transport::ReplacedOnTimeout | Transport::PerRequest { .. } => None,
+        }
+    }
+
+    /// Returns whether a request reads the server's clock before it commits, and so before it arrives.
+    pub(crate) fn has_transactions(self) -> bool {
+        matches!(self, Transport::PerRequest { .. })
+    }
 }
 
 /// The links from clients to lock servers and to storage.
@@ -53,8 +73,13 @@ pub struct Network {
     /// The latest arrival time on each link. Tracked only with jitter, or once a message has been
     /// delayed.
     last_arrivals: Vec<(Node, Node, Time)>,
+    /// The messages that a partition has dropped and TCP may retransmit. Only the latest for each link
+    /// and topic is kept, because a client no longer waits for a request that it has repeated.
+    unacknowledged: Vec<Envelope>,
     in_flight: u32,
 }
+
+counters!(Network { unacknowledged });
 
 impl Network {
     /// Creates an idle network.
@@ -67,6 +92,7 @@ impl Network {
             message_faults: Vec::new(),
             partitions: Vec::new(),
             last_arrivals: Vec::new(),
+            unacknowledged: Vec::new(),
             in_flight: 0,
         }
     }
@@ -95,6 +121,7 @@ impl Network {
     /// Gives every client a new long-lived connection.
     pub fn reconnect_all(&mut self) {
         self.silent_clients.clear();
+        self.unacknowledged.clear();
         self.last_arrivals.retain(|(from, to, _)| [from, to].contains(&&Node::Storage));
     }
 
@@ -190,7 +217,36 @@ impl Network {
         !self.partitions.contains(&(client, server))
     }
 
+    /// Keeps a message that a partition has dropped, if the transport retransmits it.
+    pub fn keep_for_retransmission(&mut self, envelope: Envelope) {
+        if self.transport != Transport::Ideal {
+            let key = |kept: &Envelope| (kept.from, kept.to, kept.message.topic());
+            self.unacknowledged.retain(|older| key(older) != key(&envelope));
+            self.unacknowledged.push(envelope);
+        }
+    }
+
+    /// Discards the kept messages of one server, or of all if `None`, because it has lost its connections.
+    pub fn cancel_retransmissions(&mut self, server: Option<ServerId>) {
+        self.unacknowledged.retain(|kept| {
+            server.is_some_and(|server| ![kept.from, kept.to].contains(&Node::Server(server)))
+        });
+    }
+
+    /// Removes and returns the oldest of the kept messages whose link is no longer partitioned.
+    pub fn take_retransmission(&mut self) -> Option<Envelope> {
+        let is_healed = |kept| !matches!(self.check_link(kept), Err(Effect::Partition(..)));
+        let index = self.unacknowledged.iter().position(is_healed)?;
+        Some(self.unacknowledged.remove(index))
+    }
+
     fn check_link(&self, envelope: &Envelope) -> Result<(), Effect> {
+        // This notice stands for the silence of a connection, so nothing can drop it.
+        if self.transport == Transport::ReplacedOnTimeout
+            && matches!(envelope.message, Message::Reply { reply: Reply::Stalled, .. })
+        {
+            return Ok(());
+        }
         let (Node::Client(client), Node::Server(server)) = (match (envelope.from, envelope.to) {
             (from @ Node::Server(_), to) => (to, from),
             ends => ends,

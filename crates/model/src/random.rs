@@ -7,7 +7,8 @@ use rand_chacha::ChaCha8Rng;
 
 use super::time::Duration;
 
-/// How clients choose a backoff from the range that their library allows.
+/// How clients choose a backoff from the range that their library allows. With the longest, a reply also
+/// loses any race with a timeout.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Backoff {
     /// At random, from the setup's seed.
@@ -62,6 +63,12 @@ impl Random {
             Backoff::Shortest => Duration::ZERO,
             Backoff::Longest => max,
         }
+    }
+
+    /// Returns whether a reply is handled before a timeout that is also due. The [`Backoff`] decides that
+    /// like any other delay.
+    pub fn reply_wins_race(&mut self) -> bool {
+        self.backoff_up_to(Duration::from_micros(1)).is_zero()
     }
 
     /// Returns 16 random bits.

@@ -1,13 +1,13 @@
 //! The observer that keeps all that a trace needs, and attributes each fact to its fault.
 
 use crate::causes::{
-    AbandonedRenewal, Causes, EndingFault, FailedMessages, FaultId, LeasePeriod, LockEndCause,
-    ObservedFault, SentWrite, ServedRead,
+    AbandonedRenewal, Causes, EndingFault, FailedMessages, FaultId, IgnoredDenial, LeasePeriod,
+    LockEndCause, ObservedFault, SentWrite, ServedRead,
 };
 use crate::event::{Event, EventKind, FencedRead, LockEndReason, Observer, Write};
 use crate::fact::{Effect, Fact, Lease, LeaseOrigin, MessageFate, MessageHeader};
 use crate::fault::{Extent, Fault, FaultKind, OutageMode, Route, Target};
-use crate::node::{ClientId, Node};
+use crate::node::{Attempt, ClientId, Node};
 use crate::service::ServiceProfile;
 use crate::setup::Setup;
 use crate::time::{Duration, Interval, Time};
@@ -97,18 +97,19 @@ impl Observer for Recorder {
                         effect,
                     );
                 }
-                self.fail_message(at, header, fate, effect);
+                self.fail_message(at, header, fate, self.fault_behind(effect));
             }
+            Fact::MessageRetransmitted(header) => {
+                self.fail_message(at, header, MessageFate::Retransmitted, self.last_ended)
+            }
+            Fact::DenialIgnored(client) => self.ignore_denial(at, client),
             Fact::LeaseBegan(lease) => self.begin_lease(lease),
             Fact::LeaseRolledBack(until) => self.rolled_back_to = Some(until),
             Fact::LeaseObserved(client) => self.clients[client.index()].lease_observed_at = at,
             Fact::ReadServed(client) => self.clients[client.index()].read_served_at = at,
             Fact::RenewalAbandoned(client, reason) => {
-                let last = self.events.iter().rfind(|event| event.client() == Some(client));
                 let abandoned = |attempt| AbandonedRenewal { client, attempt, reason };
-                self.causes
-                    .abandoned_renewals
-                    .extend(last.and_then(|event| event.attempt).map(abandoned));
+                self.causes.abandoned_renewals.extend(self.attempt_of(client).map(abandoned));
             }
             Fact::ExpiryClaimed(_) | Fact::ReplicaOutdated | Fact::KeepaliveTimedOut(_) => {
                 self.announcement = Some(fact)
@@ -136,6 +137,18 @@ impl Recorder {
             announcement: None,
             rolled_back_to: None,
             clients: [ClientRecord::default(); ClientId::MAX],
+        }
+    }
+
+    fn attempt_of(&self, client: ClientId) -> Option<Attempt> {
+        self.events.iter().rfind(|event| event.client() == Some(client))?.attempt
+    }
+
+    fn ignore_denial(&mut self, at: Time, client: ClientId) {
+        let Some(attempt) = self.attempt_of(client) else { return };
+        let denials = &mut self.causes.ignored_denials;
+        if !denials.iter().any(|denial| (denial.client, denial.attempt) == (client, attempt)) {
+            denials.push(IgnoredDenial { client, attempt, at, next_event: self.events.len() });
         }
     }
 
@@ -277,9 +290,9 @@ impl Recorder {
         at: Time,
         mut header: MessageHeader,
         fate: MessageFate,
-        effect: Effect,
+        fault: Option<FaultId>,
     ) {
-        let Some(fault) = self.fault_behind(effect) else { return };
+        let Some(fault) = fault else { return };
         if let Route::ToService(server) | Route::FromService(server) = &mut header.route {
             *server = self.causes[fault].fault.target.server().filter(|_| self.profile.servers > 1);
         }

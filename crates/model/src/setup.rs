@@ -14,7 +14,7 @@ use super::network::Transport;
 use super::node::ClientId;
 use super::outcome::StorageGuarantee;
 use super::protocol::{
-    ClientRules, LockOptions, Protocol, RecordRules, SilenceTimeout, reply_timeout,
+    ClientRules, LockOptions, Protocol, RecordRules, RenewalRetry, SilenceTimeout, reply_timeout,
 };
 use super::random::Backoff;
 use super::service::{Service, ServiceProfile};
@@ -250,7 +250,10 @@ impl Setup {
 
     /// Returns whether `client` times its lease with its own clock.
     fn reads_clock(&self, client: ClientId) -> bool {
-        self.clients[client].checks_lease || self.abort_policy(client) == AbortPolicy::OnLocalExpiry
+        self.clients[client].checks_lease
+            || self.abort_policy(client) == AbortPolicy::OnLocalExpiry
+            || self.has_renewals()
+                && self.client_rules.keys().renewal_retry == RenewalRetry::UntilExpiry
     }
 
     /// Returns whether `fault` is possible for this service and its target is part of the run.

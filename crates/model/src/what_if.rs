@@ -4,7 +4,7 @@ use super::budget::StepBudget;
 use super::node::ClientId;
 use super::outcome::{Outcome, RunEnd, RunEndReason};
 use super::outcome_tracker::OutcomeTracker;
-use super::protocol::{ClientRules, LockOptions, Protocol};
+use super::protocol::{ClientRules, LockOptions, Protocol, RenewalRetry};
 use super::service::ServiceProfile;
 use super::setup::{AbortPolicy, ClientSetup, Setup};
 use super::time::{Duration, Time};
@@ -53,8 +53,14 @@ impl WhatIf {
                 let abort = AbortPolicy::OnLockLost;
                 setup = setup.map_clients(|_, it| ClientSetup { checks_lease: false, abort, ..it });
                 setup.renewal_abort = setup.renewal_abort.min(abort);
-                if let ClientRules::Sessions(rules) = &mut setup.client_rules {
-                    rules.suspends_leadership = false;
+                match &mut setup.client_rules {
+                    ClientRules::Sessions(rules) => rules.suspends_leadership = false,
+                    ClientRules::Keys(rules)
+                        if rules.renewal_retry == RenewalRetry::UntilExpiry =>
+                    {
+                        rules.renewal_retry = RenewalRetry::OnTimeout
+                    }
+                    ClientRules::Keys(_) | ClientRules::Standard => {}
                 }
             }
             WhatIf::NoGracePeriod

@@ -67,7 +67,7 @@ pub struct World {
     steps: u32,
 }
 
-counters!(World { now, event_queue, faults, service, storage, clients });
+counters!(World { now, event_queue, faults, network, service, storage, clients });
 
 impl World {
     /// Creates the initial world for `setup`. If that is [invalid](Setup::validate), the world takes
@@ -245,9 +245,7 @@ impl World {
 
     fn deliver(&mut self, envelope: Envelope, observer: &mut dyn Observer) {
         if let Err(effect) = self.network.deliver(&envelope) {
-            return self.with_actors(observer, |_, context| {
-                context.fail(&envelope, MessageFate::Dropped, effect)
-            });
+            return self.with_actors(observer, |_, context| context.drop_message(envelope, effect));
         }
         let Envelope { from, to, message } = envelope;
         if self.is_delayed_write(&message, self.now) {

@@ -1,6 +1,7 @@
 //! Annotations for what a client knows about its lock.
 
 use locksim_model::event::{LockValue, Token};
+use locksim_model::protocol::RenewalRetry;
 use locksim_model::{AbortPolicy, ClientId, Event, EventKind, Time};
 
 use super::cursor::{AcquireFailure, TraceCursor, ends_interruption};
@@ -102,6 +103,8 @@ pub enum ExpiryAwareness {
     Expected,
     /// The client is paused.
     Paused,
+    /// The client's library checks the deadline only between its tries to renew.
+    Retrying,
     /// The client does not monitor its lease deadline, so it misses the expiry.
     Unaware,
 }
@@ -135,6 +138,11 @@ impl LockAnnotation {
                     _ if state.dead || state.in_doubt => ExpiryAwareness::Expected,
                     _ if state.paused => ExpiryAwareness::Paused,
                     AbortPolicy::OnLocalExpiry => ExpiryAwareness::Expected,
+                    _ if setup.has_renewals()
+                        && setup.client_rules.keys().renewal_retry == RenewalRetry::UntilExpiry =>
+                    {
+                        ExpiryAwareness::Retrying
+                    }
                     _ => ExpiryAwareness::Unaware,
                 })
             }

@@ -3,7 +3,7 @@
 use locksim_model::causes::FailedMessages;
 use locksim_model::event::{LockEndReason, MessageTopic, Period};
 use locksim_model::fact::MessageFate;
-use locksim_model::{EventKind, Route, RunEndReason, Time};
+use locksim_model::{ClientId, EventKind, Route, RunEndReason, Time};
 
 use crate::run::Run;
 use crate::sort::CompactSort as _;
@@ -25,8 +25,10 @@ pub struct Omission {
 /// The kinds of [`Omission`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum OmissionKind {
-    /// Renewals or releases fail, or a write is delayed.
+    /// Renewals or releases fail, a write is delayed, or a message arrives only after a partition.
     Messages(FailedMessages),
+    /// This client's library does not report that its renewal was denied.
+    LossReport(ClientId),
     /// No email arrives for some jobs in a row.
     Jobs {
         /// The first missed job.
@@ -40,7 +42,14 @@ pub enum OmissionKind {
 /// once for each client and topic.
 pub fn omissions(run: &Run) -> Vec<Omission> {
     let mut streaks: Vec<FailedMessages> = Vec::new();
-    let key = |streak: &FailedMessages| (streak.fault, streak.header.client, streak.header.topic);
+    let key = |streak: &FailedMessages| {
+        (
+            streak.fault,
+            streak.header.client,
+            streak.header.topic,
+            streak.fate == MessageFate::Retransmitted,
+        )
+    };
     for streak in &run.trace.causes.failed_messages {
         if streaks.iter().all(|other| key(other) != key(streak)) && is_news(run, streak) {
             streaks.push(*streak);
@@ -52,6 +61,11 @@ pub fn omissions(run: &Run) -> Vec<Omission> {
         kind: OmissionKind::Messages(streak),
     };
     let mut all: Vec<Omission> = streaks.into_iter().map(omission).collect();
+    all.extend(run.trace.causes.ignored_denials.iter().map(|denial| Omission {
+        next_event: denial.next_event,
+        at: denial.at,
+        kind: OmissionKind::LossReport(denial.client),
+    }));
     let (events, longest) = (&run.trace.events, run.longest_missed_streak());
     let missed = run.jobs.split(|job| !job.is_missed).filter(|jobs| !jobs.is_empty()).enumerate();
     for (_, jobs) in missed.filter(|(index, jobs)| *index < MAX_MISSED_STREAKS || *jobs == longest)
@@ -76,7 +90,9 @@ pub fn omissions(run: &Run) -> Vec<Omission> {
 fn is_news(run: &Run, streak: &FailedMessages) -> bool {
     let header = streak.header;
     // Unlike any other delayed message, a write has no event for its delay.
-    if (header.route, streak.fate) == (Route::ToStorage, MessageFate::Delayed) {
+    if (header.route, streak.fate) == (Route::ToStorage, MessageFate::Delayed)
+        || streak.fate == MessageFate::Retransmitted
+    {
         return true;
     }
     let is_announced =

@@ -348,7 +348,8 @@ impl<'a> ChainBuilder<'a> {
         if let Some(downtime) = self.downtime.filter(|_| run.workload().is_leader()) {
             let leaders =
                 run.attempts().filter(|attempt| attempt.acquired_at <= Some(downtime.span.from));
-            let holder = self.holder(leaders.filter_map(|leader| leader.tenure).max()?);
+            let holder = self
+                .holder(leaders.filter_map(|leader| leader.tenure).max().or(downtime.last_tenure)?);
             if holder.tenure.span.to.min(holder.attempt.hold_ended_at) <= downtime.span.to {
                 return Some(self.follow_to_end(holder.index));
             }

@@ -200,6 +200,7 @@ fn stop(run: &Run, attempt: &ClientAttempt) -> Option<(usize, StopReason)> {
     let timeout = abandoned.map_or(silence, |reason| match reason {
         AbandonReason::Deadline => StopReason::RenewalDeadline,
         AbandonReason::Errors => StopReason::Errors,
+        AbandonReason::Expiry => StopReason::ExpiryAtRenewal,
     });
     let signal = run.trace.events[..index].iter().rev().filter(is_own).find_map(|event| {
         Some(match event.kind {

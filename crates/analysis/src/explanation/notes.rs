@@ -66,6 +66,8 @@ pub enum Note {
     RecreatedKey(ClientId),
     /// This client's library acquired the lock again without telling it.
     Reacquired(ClientId),
+    /// This client's library retries a renewal that the service has denied, without telling it.
+    IgnoredDenial(ClientId),
     /// What a client does after its attempt has failed.
     Retry(ClientId, RetryOutcome),
     /// Nothing is lost, and this is the first write that storage rejects.
@@ -166,6 +168,9 @@ pub(super) fn collect(builder: &ChainBuilder, chain: &Chain, headline: &Headline
     let mut notes = Notes { run, builder, chain, noted: Vec::new(), list: Vec::new() };
     let decisive = builder.diagnosis.decisive_finding();
     notes.add_unchecked_requests();
+    notes.list.extend(
+        run.trace.causes.ignored_denials.first().map(|denial| Note::IgnoredDenial(denial.client)),
+    );
     if let Some(finding) = decisive {
         notes.add_causes(finding);
         notes.add_details(finding);

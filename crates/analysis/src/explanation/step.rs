@@ -155,6 +155,13 @@ pub enum ExpiryCause {
         /// Whether the holder could have renewed the lease in time, but nothing does.
         could_renew: bool,
     },
+    /// The lease counts from before a late grant, and nothing renews it.
+    LateGrant {
+        /// The kind of fault that delays the grant.
+        kind: FaultKind,
+        /// What is left of the lease when the holder learns of the grant.
+        left: Duration,
+    },
     /// The holder has stopped renewing, and its write is still in flight.
     WriteInFlight,
     /// A renewal fails because of a fault of this kind, and no other follows in time.
@@ -167,6 +174,8 @@ pub enum ExpiryCause {
     Dead,
     /// The holder has stopped without trying to release the lock.
     NotReleased,
+    /// The holder has exited before the grant arrived, so it had no lock to release.
+    ExitBeforeGrant,
     /// A fault keeps the holder's release from the service.
     ReleaseLost,
     /// The holder is done, but too late for its release to arrive.
@@ -451,6 +460,8 @@ pub enum NearMissReason {
 pub enum StopReason {
     /// Its lease has expired by its own clock.
     LocalExpiry,
+    /// Its library, which checks the lease only when it tries to renew, finds it expired.
+    ExpiryAtRenewal,
     /// No renewal has succeeded within its renewal deadline.
     RenewalDeadline,
     /// Its library has not heard from the service, and assumes that the lock is lost.
@@ -560,7 +571,9 @@ impl Step {
             }
             StepKind::Disruption(_, Disruption::LongWork(_)) => &[name::WORK, name::CLIENT_A],
             StepKind::LockEnd(_, LockEnd::Expired { cause, .. }) => match cause {
-                FaultPlusWork { could_renew: true, .. } => &[name::LEASE, name::RENEW, name::WORK],
+                FaultPlusWork { could_renew: true, .. } | ExpiryCause::LateGrant { .. } => {
+                    &[name::LEASE, name::RENEW, name::WORK]
+                }
                 FaultPlusWork { .. } => &[name::LEASE, name::WORK],
                 NotRenewed | WriteInFlight => &[name::LEASE, name::RENEW],
                 ExpiryCause::MinimumHold => &[name::LEASE, name::HOLD],

@@ -197,7 +197,9 @@ impl Run {
 
     /// Returns whether a tenure started because a client-go renewal reacquired a lost lock.
     pub(crate) fn is_reacquired_by_renewal(&self, tenure: &Tenure) -> bool {
-        if !self.setup().profile().is_timed_by_waiters() {
+        if !self.setup().profile().is_timed_by_waiters()
+            && !self.setup().client_rules.sessions().reacquires_free_lock
+        {
             return false;
         }
         let client = self.attempt_at(tenure.client, tenure.span.from);

@@ -61,6 +61,8 @@ const WRITTEN: &[&str] = &[
     "service=postgres&scenario=crash&pool=transaction&starts=0,2&seed=3",
     "scenario=custom&faults=partition:B-service:0",
     "workload=leader&scenario=normal&lease=100",
+    "library=shedlock&lease=30&work=29.5&starts=0,30.2&scenario=custom&faults=partition:A-service:0.001:0.8",
+    "library=redis-py&lease=5&scenario=custom&faults=stop:A:0.001",
 ];
 
 /// Returns the [`WRITTEN`] runs, and one for each service, workload, scenario and entry of [`SETTINGS`].
@@ -308,6 +310,12 @@ claims! {
         longer_lease(),
         with(no_faults, keeps_lock_longer),
     ],
+    S::LockEnd(_, Expired { cause: LateGrant { .. }, .. }) => [
+        longer_lease(),
+        renewals(),
+        with(no_faults, is_kept),
+    ],
+    S::LockEnd(_, Expired { cause: ExitBeforeGrant, .. }) => [with(no_faults, is_kept)],
     S::LockEnd(_, Expired { cause: WriteInFlight, .. }) => [
         longer_lease().hits(50),
         renewals().hits(50),

@@ -273,7 +273,7 @@ impl Context<'_> {
                     "a partitioned leader can step down {} too late",
                     self.upper_bound(Requirement::Partition)
                 ),
-                "No timing setting prevents this. Step down on a local timer, and add a check in storage.",
+                "A longer lease does not prevent this. Step down on a local timer, and add a check in storage.",
             ),
             FindingId::StepDownOnDisconnect => wording(
                 "the leader steps down within seconds if its requests are refused",

@@ -22,8 +22,8 @@ pub fn describe_tradeoffs(current: &Diagnosis, proposed: &Diagnosis) -> Vec<Stri
     let is_new = |id| current.finding(id).is_none() || id == FindingId::LowMargin;
     // A slower failover has a sentence of its own.
     let is_cost = |finding: &&Finding| {
-        let matters =
-            finding.severity != Severity::Note || finding.id == FindingId::WorkAfterLockLoss;
+        let matters = finding.severity != Severity::Note
+            || [FindingId::WorkAfterLockLoss, FindingId::LateStepDown].contains(&finding.id);
         matters && is_new(finding.id) && finding.id != FindingId::SlowFailover
     };
     let new_warnings = proposed.findings.iter().filter(is_cost).map(|it| {

@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use locksim_conformance::campaign::{
-    AllowedOutcomes, Campaign, Verdict, draw_cases, exceeded_limit, exceeded_limit_in_findings,
-    predicts_lost_lock, to_json,
+    AllowedOutcomes, Campaign, MissKind, Verdict, draw_cases, exceeded_limit,
+    exceeded_limit_in_findings, predicts_lost_lock, to_json,
 };
 use locksim_conformance::history::Action::*;
 use locksim_conformance::history::History;
@@ -101,6 +101,18 @@ fn worse_outcome_is_unsafe_and_better_outcome_is_conservative() {
 }
 
 #[test]
+fn unsafe_miss_is_one_of_safety_only_if_the_model_rules_out_its_violation() {
+    let kind = |faults, has_late_write, downtime_ms| {
+        let real = Findings { overlap_ms: 0, has_late_write, downtime_ms };
+        AllowedOutcomes::of(&redis_py(faults), 20_000).miss_kind(&real)
+    };
+    assert_eq!(kind("pause:A:work:1", false, 400), None);
+    assert_eq!(kind("pause:A:work:1", false, 9_000), Some(MissKind::Downtime));
+    assert_eq!(kind("pause:A:work:1", true, 9_000), Some(MissKind::Safety));
+    assert_eq!(kind("pause:A:work:9", true, 9_000), Some(MissKind::Downtime));
+}
+
+#[test]
 fn model_with_a_check_that_the_library_lacks_has_an_unsafe_miss() {
     let right = redis_py("pause:A:0.001:6");
     let rules = KeyClientRules { checks_validity: true, ..*right.client_rules.keys() };
@@ -158,6 +170,12 @@ fn record_has_a_history_for_exactly_the_misses_and_a_cause_for_each_unsafe_miss(
         for (run, judgment) in campaign.judgments() {
             let findings = judgment.history.as_ref().map(Findings::of);
             assert_eq!(findings, judgment.is_notable().then_some(judgment.real), "{}", run.query);
+            assert_eq!(
+                judgment.miss_kind.is_some(),
+                judgment.verdict == Verdict::UnsafeMiss,
+                "{}",
+                run.query
+            );
             match &run.cause {
                 Some(cause) => assert!(campaign.causes.contains_key(cause), "{cause}"),
                 None => assert_ne!(judgment.verdict, Verdict::UnsafeMiss, "{}", run.query),
@@ -176,5 +194,61 @@ fn current_model_has_no_new_unsafe_miss_in_latest_campaign() {
         let is_covered =
             AllowedOutcomes::covers(run.resolved().setup(), run.seconds * 1_000, &judgment.real);
         assert!(is_covered, "{}", run.query);
+    }
+}
+
+#[test]
+fn readme_states_the_counts_of_the_latest_campaign() {
+    let score = published().pop().expect("a campaign is published").score(|_| true);
+    for statement in [
+        format!("latest {} runs with random faults, {} agreed", score.judged(), score.agreeing),
+        format!("{} had an overlap or a late write", score.safety_misses),
+        format!("{} had a longer downtime", score.downtime_misses),
+        format!("{} ended better", score.conservative),
+    ] {
+        assert!(include_str!("../../../../README.md").contains(&statement), "{statement}");
+    }
+}
+
+#[test]
+fn model_allows_the_real_outcomes_that_it_once_ruled_out() {
+    let real = |overlap_ms, has_late_write, downtime_ms| Findings {
+        overlap_ms,
+        has_late_write,
+        downtime_ms,
+    };
+    for (query, duration_ms, real) in [
+        (
+            "library=node-redlock&renew=on&work=5.36&renew-threshold=2.5&faults=revoke:B:work~2.85&starts=2.48,0.38&retry=300&tries=18",
+            12_000,
+            real(2_290, true, 20),
+        ),
+        (
+            "library=redis-py&workload=cron&lease=3&work=3.19&every=4.05&faults=stop:A:0.651&starts=0.65,2.49",
+            12_000,
+            real(0, false, 4_100),
+        ),
+        (
+            "library=redsync&lease=7&work=4.19&faults=stop:A:write,hang:A:2.19:8.67&starts=0.92,2.75&nodes=5&tries=76",
+            17_000,
+            real(1_283, true, 5_742),
+        ),
+        (
+            "library=redis-py&lease=4&work=4.32&faults=leak:A:5.24&starts=3,2.17&retry=300",
+            14_000,
+            real(329, true, 14),
+        ),
+        (
+            "library=client-go&lease=5&interval=0.5&deadline=3&shutdown=release&faults=pause:A:write:7.68&starts=0.69,2.46",
+            12_000,
+            real(3_015, true, 6_588),
+        ),
+    ] {
+        let run = resolve_query(&[query, "&scenario=custom&latency=5"].concat());
+        assert_eq!(
+            AllowedOutcomes::of(run.setup(), duration_ms).verdict(&real),
+            Verdict::Agrees,
+            "{query}"
+        );
     }
 }

@@ -139,7 +139,11 @@ fn is_within_limits(setup: &Setup, limits: &Limits, real: &Timeline, observed: D
     let [fault] = &setup.faults[..] else { return true };
     let respects =
         |limit: Limit| real.holder_kept_lock() || !limit.duration.covers(fault.duration());
+    let acquired = real.time_of(('A', ClientAction::Acquires)).map(at_millis);
+    let ends_before_grant = matches!(fault.start, Start::At(at) if fault.extent.duration().is_some_and(|duration| Some(at + duration) < acquired));
     match fault.kind {
+        // There is no failover unless the partition isolates a holder.
+        FaultKind::Partition if ends_before_grant || fault.target.server().is_some() => true,
         FaultKind::Crash | FaultKind::Shutdown | FaultKind::Partition
             if fault.target.client() == Some(A) =>
         {

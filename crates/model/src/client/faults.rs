@@ -167,7 +167,7 @@ impl Client {
     pub(super) fn handle_after_exit(&mut self, input: Input, context: &mut Context) {
         if self.protocol.is_released_on_exit() {
             match input {
-                Input::Timer(timer) => self.protocol.on_timer(timer, context),
+                Input::Timer(timer) => self.protocol.on_timer(timer, &self.clock, context),
                 Input::Message { from: Node::Server(server), message } => {
                     self.protocol.on_message(server, message, &self.clock, context)
                 }
@@ -247,11 +247,22 @@ impl Client {
         self.dispatch(Input::Shutdown, context);
     }
 
+    /// Shuts down, but not between the application's last check for cancellation and its write.
+    pub(super) fn on_shutdown_signal(&mut self, context: &mut Context) {
+        let options = self.protocol.options();
+        if self.pending_write().is_some() && !options.client_rules.keys().is_interrupted_by_shutdown
+        {
+            context.set_timer(self.id, context.now + options.max_latency, Timer::Shutdown);
+        } else {
+            self.shut_down(context);
+        }
+    }
+
     pub(super) fn shut_down(&mut self, context: &mut Context) {
         if std::mem::replace(&mut self.fault_state.is_shutting_down, true) {
             return;
         }
-        let releases = self.protocol.options().releases_on_cancel;
+        let releases = self.protocol.releases_at_shutdown();
         context.emit(Node::Client(self.id), EventKind::ShutDown { releases });
         match self.phase {
             _ if !releases => self.exit(context),

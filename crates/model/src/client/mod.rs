@@ -191,6 +191,11 @@ impl Client {
         self.protocol.awaits_reply()
     }
 
+    /// Returns whether the client still waits for `message`, or for the reply to it.
+    pub fn awaits(&self, message: &Message, context: &Context) -> bool {
+        !self.has_exited() && self.protocol.awaits(message, context)
+    }
+
     /// Returns the last scheduled run for which the client requested the lock.
     pub fn period(&self) -> Option<Period> {
         self.task.period()
@@ -238,7 +243,8 @@ impl Client {
     fn handle(&mut self, input: Input, context: &mut Context) {
         match input {
             Input::HangEnded => self.recover_from_hang(context),
-            Input::Shutdown => self.shut_down(context),
+            Input::Shutdown => self.on_shutdown_signal(context),
+            Input::Timer(Timer::Shutdown) => self.shut_down(context),
             Input::Timer(Timer::JobDue(period)) => self.on_job_due(period, context),
             // Ignore timers and replies left over from the previous scheduled run.
             Input::Timer(_) | Input::Message { .. } if self.phase == Phase::Idle => {}
@@ -289,7 +295,7 @@ impl Client {
                 self.protocol.acquire(context);
             }
             Input::Timer(timer) => {
-                let lock_event = self.protocol.on_timer(timer, context);
+                let lock_event = self.protocol.on_timer(timer, &self.clock, context);
                 self.on_lock_event(lock_event, context);
             }
             Input::Message { from: Node::Server(server), message } => {

@@ -6,7 +6,7 @@
 
 use super::worst_case::{A, max_reconnect_delay, with_max_latency};
 use crate::protocol::{Protocol, SessionRules};
-use crate::setup::{RenewalPolicy, Setup};
+use crate::setup::{AbortPolicy, RenewalPolicy, Setup};
 use crate::time::Duration;
 
 /// Safety margins: upper bounds on how much worse any run can be than the runs that are simulated.
@@ -66,11 +66,19 @@ fn session_margins(lock: &Setup, rules: SessionRules) -> Margins {
     }
 }
 
-/// Returns the safety margins for a lock key with a TTL (Redis, Redlock, ShedLock), which are just
-/// the [`renewal_margins`]. The failover time needs none, because the waiter's worst-case polling
-/// is simulated.
+/// Returns the safety margins for a lock key with a TTL (Redis, Redlock, ShedLock). The failover time
+/// needs none, because the waiter's worst-case polling is simulated. They consist of the
+/// [`renewal_margins`] plus the following:
+///
+/// - Step-down: a library that checks its lease only between renewals waits for the last to time out.
 fn key_margins(lock: &Setup) -> Margins {
-    renewal_margins(lock)
+    let awaits_renewal = !lock.client_rules.keys().last_retry_overrun.is_zero()
+        && lock.abort_policy(A) != AbortPolicy::OnLocalExpiry
+        && lock.deadline.is_none();
+    Margins {
+        step_down: margin_if(awaits_renewal, lock.renewal_timeout()),
+        ..renewal_margins(lock)
+    }
 }
 
 /// Returns the safety margins for a lock record whose expiry is timed by the waiters (Kubernetes).

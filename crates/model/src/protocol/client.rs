@@ -104,6 +104,23 @@ impl LockClient {
         }
     }
 
+    /// Returns whether the library still waits for `message`, or for the reply to it.
+    pub fn awaits(&self, message: &Message, context: &Context) -> bool {
+        match self {
+            LockClient::Sessions(lock) => lock.awaits(message, context.now),
+            LockClient::Keys(lock) => lock.awaits(message, context),
+            LockClient::Record(lock) => lock.awaits(message),
+            // This protocol models TCP's retransmissions itself.
+            LockClient::Connection(_) => false,
+        }
+    }
+
+    /// Returns whether a shutdown at this instant releases what the client has or has requested.
+    pub fn releases_at_shutdown(&self) -> bool {
+        self.options().releases_on_cancel
+            && !matches!(self, LockClient::Keys(lock) if lock.abandons_request())
+    }
+
     /// Returns whether the client has verified since `at` that it still holds the lock. Returns
     /// `None` for a lease-based lock, whose clients rely on the lease deadline instead.
     pub fn was_verified_since(&self, at: Time) -> Option<bool> {
@@ -199,10 +216,15 @@ impl LockClient {
     }
 
     /// Handles a timer.
-    pub fn on_timer(&mut self, timer: Timer, context: &mut Context) -> Option<LockEvent> {
+    pub fn on_timer(
+        &mut self,
+        timer: Timer,
+        clock: &ClientClock,
+        context: &mut Context,
+    ) -> Option<LockEvent> {
         match self {
             LockClient::Sessions(lock) => lock.on_timer(timer, context),
-            LockClient::Keys(lock) => lock.on_timer(timer, context),
+            LockClient::Keys(lock) => lock.on_timer(timer, clock, context),
             LockClient::Record(lock) => lock.on_timer(timer, context),
             LockClient::Connection(lock) => lock.on_timer(timer, context),
         }
@@ -218,7 +240,7 @@ impl LockClient {
     ) -> Option<LockEvent> {
         match self {
             LockClient::Sessions(lock) => lock.on_message(message, context),
-            LockClient::Keys(lock) => lock.on_message(from, message, context),
+            LockClient::Keys(lock) => lock.on_message(from, message, clock, context),
             LockClient::Record(lock) => lock.on_message(message, clock, context),
             LockClient::Connection(lock) => lock.on_message(message, context),
         }

@@ -48,6 +48,9 @@ pub struct SessionClientRules {
     /// How long the client tries to release the lock before it leaves the session to expire. `None`
     /// means forever.
     pub release_timeout: Option<Duration>,
+    /// Whether the library answers a denied renewal by acquiring the lock again, and reports the loss only
+    /// if the lock is taken.
+    pub reacquires_free_lock: bool,
 }
 
 impl SessionClientRules {
@@ -65,6 +68,7 @@ impl SessionClientRules {
         notification_delay: Duration::ZERO,
         election_stall: Duration::ZERO,
         release_timeout: None,
+        reacquires_free_lock: false,
     };
 }
 
@@ -77,16 +81,24 @@ pub struct KeyClientRules {
     /// How much of the lease is left when the client renews it. With `None`, the client renews at
     /// the service's default interval.
     pub renewal_threshold: Option<Duration>,
-    /// The retry policy for a renewal that gets no reply.
+    /// The retry policy for a renewal that fails.
     pub renewal_retry: RenewalRetry,
+    /// With [`RenewalRetry::UntilExpiry`], the longest time for which an unanswered retry can outlast the
+    /// lease. The model delays the report of the loss by this much.
+    pub last_retry_overrun: Duration,
     /// The longest time that the client takes to send an overdue renewal after it resumes from a
     /// pause.
     pub resume_delay: Duration,
     /// The maximum jitter that is added to or subtracted from the delay between attempts to acquire
     /// the lock. With `None`, the client adds up to a quarter of that delay.
     pub retry_jitter: Option<Duration>,
+    /// The longest time by which each of a waiter's attempts comes late. It is drawn once for a wait and
+    /// adds up, so even a waiter without jitter can poll at any time after the lock has become free.
+    pub polling_drift: Duration,
     /// The timeout of a request. `None` means the service's default.
     pub request_timeout: Option<Duration>,
+    /// How long the client still accepts a late grant, if that is longer than `request_timeout`.
+    pub acquire_timeout: Option<Duration>,
     /// What the client does about a key that a failed request may have left behind.
     pub cleanup: CleanupPolicy,
     /// Whether a request for the lock succeeds if the key already belongs to the same client.
@@ -106,6 +118,11 @@ pub struct KeyClientRules {
     pub subscribes_to_release: bool,
     /// Whether the library tells a leader that its lease has expired.
     pub reports_expiry: bool,
+    /// Whether the client waits for the reply of every server, even if a majority has agreed.
+    pub awaits_all_servers: bool,
+    /// Whether a shutdown interrupts the application at any point, instead of at its next check for
+    /// cancellation. During a request, it has no lock to release yet, so the key stays until it expires.
+    pub is_interrupted_by_shutdown: bool,
 }
 
 impl KeyClientRules {
@@ -114,9 +131,12 @@ impl KeyClientRules {
         renewal_delay: Duration::ZERO,
         renewal_threshold: None,
         renewal_retry: RenewalRetry::OnTimeout,
+        last_retry_overrun: Duration::ZERO,
         resume_delay: Duration::ZERO,
         retry_jitter: None,
+        polling_drift: Duration::ZERO,
         request_timeout: None,
+        acquire_timeout: None,
         cleanup: CleanupPolicy::Background,
         is_reentrant: false,
         checks_validity: true,
@@ -125,6 +145,8 @@ impl KeyClientRules {
         reconnect_delay: Duration::ZERO,
         subscribes_to_release: false,
         reports_expiry: true,
+        awaits_all_servers: true,
+        is_interrupted_by_shutdown: false,
     };
 }
 
@@ -155,7 +177,8 @@ pub enum RequestErrorPolicy {
     },
 }
 
-/// When a client retries a renewal that got no reply.
+/// When a client retries a renewal that got an error or no reply. If the service denies the renewal,
+/// the lock is lost, and only [`RenewalRetry::UntilExpiry`] tries again.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum RenewalRetry {
     /// The client retries as soon as the request has timed out.
@@ -164,6 +187,9 @@ pub enum RenewalRetry {
     After(Duration),
     /// The client retries after the renewal interval or this duration, whichever is longer.
     NextInterval(Duration),
+    /// The client retries any failure, even a denial. It reports the loss only when its lease has
+    /// expired before the next try, so a try that hangs delays the report beyond the expiry.
+    UntilExpiry,
     /// The client stops renewing, and does not notify the application.
     Never,
 }
@@ -210,7 +236,11 @@ impl ClientRules {
             }
             ClientRules::Keys(rules) => {
                 rules.resume_delay = Duration::ZERO;
-                if rules.renewal_retry != RenewalRetry::Never {
+                rules.last_retry_overrun = Duration::ZERO;
+                // Quick retries stand for a hung request that is answered as soon as the service recovers.
+                rules.acquire_timeout = None;
+                if let RenewalRetry::After(_) | RenewalRetry::NextInterval(_) = rules.renewal_retry
+                {
                     rules.renewal_retry = RenewalRetry::OnTimeout;
                 }
             }

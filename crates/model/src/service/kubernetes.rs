@@ -18,7 +18,9 @@ use crate::time::Duration;
 ///   it observes another holder. If it finds the Lease free, it reacquires it without invoking any
 ///   callback (`renew`, `tryAcquireOrRenew`), so the application keeps its old token.
 /// - The deadline cancels an in-flight request. A holder that pauses during a renewal therefore
-///   steps down if it resumes after the deadline. No deadline applies to a pause between renewals.
+///   steps down if it resumes after the deadline, unless it reads the reply first. The seed decides
+///   that race, which real runs win about half of the time. No deadline applies to a pause between
+///   renewals.
 /// - A stalled request times out after half the deadline (`resourcelock.NewFromKubeconfig`). The
 ///   renewal then reads the Lease, so two stalled requests use up the deadline.
 /// - A leader that stops releases the Lease only with `ReleaseOnCancel` (`shutdown=release`), and

@@ -57,6 +57,7 @@ impl Actors<'_> {
                 }
             }
             (FaultKind::Restart, Target::Server(server)) => {
+                context.network.cancel_retransmissions(Some(server));
                 self.service.crash_server(server, duration, context)
             }
             (FaultKind::Failover, Target::Service) => {
@@ -65,6 +66,9 @@ impl Actors<'_> {
             (_, Target::Service) if let Some(mode) = OutageMode::from_kind(kind) => {
                 if self.outages.begin(mode) {
                     context.emit(SERVICE, EventKind::OutageBegan { mode });
+                }
+                if mode != OutageMode::Hang {
+                    context.network.cancel_retransmissions(None);
                 }
                 let keeps_locks =
                     mode == OutageMode::LoseState && self.config.profile.persists_locks();
@@ -109,6 +113,8 @@ impl Actors<'_> {
                 if context.network.heal(id, server) {
                     context.emit(Node::Client(id), EventKind::PartitionHealed { server });
                     self.service.on_connectivity_change(id, context);
+                    let client = self.client(id);
+                    context.retransmit(&|message, context| client.awaits(message, context));
                 }
             }
             (FaultKind::MessageLoss, Target::Message(id, _)) => context.network.reconnect(id),

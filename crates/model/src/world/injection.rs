@@ -221,8 +221,10 @@ impl World {
                 Route::FromService(_) => next_unless(self.next_events_may_involve(is_server)),
             },
             // A clock jump can expire the lease just before a write arrives, which makes that write
-            // late.
-            (FaultMechanism::Clock, Target::Server(_)) if self.setup().slew.is_none() => {
+            // late. A transaction reads the clock when it is sent, which involves only its client.
+            (FaultMechanism::Clock, Target::Server(_))
+                if self.setup().slew.is_none() && !self.setup().transport.has_transactions() =>
+            {
                 previous_unless(previous.service || previous.storage)
             }
             (

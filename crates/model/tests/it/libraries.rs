@@ -1,12 +1,16 @@
 //! Checks that the modeled clients behave like the real libraries, whose runs are recorded in
 //! `crates/conformance/clients.json`.
 
-use locksim_model::event::AbortReason;
-use locksim_model::limits::{LimitValue, Limits};
-use locksim_model::{Duration, EventKind, OutageMode, OutcomeClass};
+use locksim_model::event::{AbortReason, LockEndReason};
+use locksim_model::fact::MessageFate;
+use locksim_model::limits::{LimitValue, Limits, leader_overlap};
+use locksim_model::{Duration, EventKind, OutageMode, OutcomeClass, Time};
 use locksim_test_support::{
-    A, B, at_millis, first_event_time, has_event, millis, parse_query, run_query, seconds,
+    A, B, at_millis, first_event_time, has_event, lock_end_time, millis, parse_query, run_query,
+    seconds,
 };
+
+use crate::support::grant_time;
 
 fn limits(query: &str) -> Limits {
     Limits::of(parse_query(query).run().setup())
@@ -169,4 +173,128 @@ fn lost_renewal_costs_the_lock_only_if_the_library_keeps_its_silent_connection()
     };
     assert!(steps_down("library=etcd&lease=15"));
     assert!(!steps_down("service=etcd&lease=15") && !steps_down("library=client-go"));
+}
+
+#[test]
+fn node_redlock_works_until_its_lease_expires_while_others_stop_at_a_denied_renewal() {
+    for (library, stops_at) in
+        [("node-redlock&renew-threshold=4", 5_978), ("redsync", 2_140), ("redis-py", 2_140)]
+    {
+        let run = run_query(&format!("library={library}&lease=6&renew=on&work=9&scenario=revoke"));
+        let abort = EventKind::Aborted { reason: AbortReason::LockLost };
+        assert_eq!(
+            first_event_time(&run, |event| event.kind == abort)
+                .since(Time::ZERO)
+                .round_up(millis(1)),
+            millis(stops_at),
+            "{library}"
+        );
+    }
+}
+
+#[test]
+fn node_redlock_leader_overlaps_during_its_last_retry_unless_it_has_its_own_timer() {
+    let overlap = |settings: &str| {
+        let query = format!("library=node-redlock&workload=leader&lease=6&{settings}");
+        leader_overlap(parse_query(&query).run().setup()).duration
+    };
+    for threshold in ["renew-threshold=2.1", "renew-threshold=2.5"] {
+        assert!(
+            overlap(threshold).covers(millis(400)) && overlap(threshold).is_within(millis(500)),
+            "{threshold}"
+        );
+    }
+    assert_eq!(overlap("renew-threshold=2.5&abort=on"), LimitValue::Finite(Duration::ZERO));
+}
+
+#[test]
+fn request_arrives_as_soon_as_a_short_partition_heals_on_every_real_transport() {
+    for library in [
+        "redis-py",
+        "node-redlock",
+        "redsync",
+        "redisson",
+        "shedlock",
+        "etcd",
+        "curator",
+        "patroni",
+    ] {
+        let run = run_query(&format!(
+            "library={library}&starts=0,2&scenario=custom&faults=partition:A-service:0.001:0.3"
+        ));
+        assert_eq!(grant_time(&run, A), at_millis(321), "{library}");
+    }
+}
+
+#[test]
+fn request_that_has_timed_out_is_retransmitted_only_if_its_connection_stays_open() {
+    let is_granted = |library: &str| {
+        let run = run_query(&format!(
+            "library={library}&workload=cron&lease=5&starts=0,20&scenario=custom&faults=partition:A-service:0.001:10"
+        ));
+        grant_time(&run, A) == at_millis(10_021)
+    };
+    assert_eq!(["redis-py", "shedlock", "redisson"].map(is_granted), [false, false, true]);
+}
+
+#[test]
+fn lease_of_a_late_request_counts_from_its_arrival_unless_it_has_read_the_clock_before() {
+    for (library, expiry) in
+        [("redis-py", 3_322), ("shedlock", 3_021), ("shedlock&db-time=on", 3_021)]
+    {
+        let run = run_query(&format!(
+            "library={library}&lease=3&work=4&starts=0,2&scenario=custom&faults=partition:A-service:0.001:0.3"
+        ));
+        assert_eq!(lock_end_time(&run, A, LockEndReason::Expired), at_millis(expiry), "{library}");
+    }
+}
+
+#[test]
+fn shutdown_after_the_last_check_stops_the_write_only_if_it_interrupts_the_application() {
+    let writes = |library: &str| {
+        let run = run_query(&format!("library={library}&scenario=custom&faults=stop:A:write"));
+        has_event(
+            &run,
+            |kind| matches!(kind, EventKind::WriteAccepted { write, .. } if write.client == A),
+        )
+    };
+    assert_eq!(["redsync", "redis-py"].map(writes), [true, false]);
+}
+
+#[test]
+fn nothing_is_retransmitted_once_either_end_has_crashed() {
+    for query in [
+        "library=redis-py&work=2&faults=partition:A-service:0.03:0.4,crash:redis1:0.1:0.1",
+        "library=redisson&work=2&faults=partition:A-service:0.03:2,forget:service:0.1:0.1",
+        "library=redisson&work=20&faults=partition:A-service:1:4,crash:A:3",
+    ] {
+        let run = run_query(&["lease=6&scenario=custom&", query].concat());
+        assert!(
+            run.causes
+                .failed_messages
+                .iter()
+                .all(|streak| streak.fate != MessageFate::Retransmitted),
+            "{query}"
+        );
+    }
+}
+
+#[test]
+fn redisson_survives_a_brief_hang_of_its_renewal() {
+    let run =
+        run_query("library=redisson&lease=4&work=9&scenario=custom&faults=outage:service:1.5:0.1");
+    assert_eq!(run.outcome.class(), OutcomeClass::Safe);
+}
+
+#[test]
+fn only_a_running_patroni_acquires_its_free_key_again() {
+    let grants = |faults: &str| {
+        let run =
+            run_query(&["library=patroni&starts=0,22&scenario=custom&faults=", faults].concat());
+        run.events
+            .iter()
+            .filter(|event| matches!(event.kind, EventKind::Granted { client: A, .. }))
+            .count()
+    };
+    assert_eq!(["revoke:A:1", "delay:A-service:9:8,stop:A:12"].map(grants), [2, 1]);
 }

@@ -171,14 +171,16 @@ fn pauses_during_renewal(fault_start: Time, trace: &SimulatedRun) -> bool {
 }
 
 /// kube-controller-manager 1.34.3 produced each of these results in five out of five runs. To pause
-/// it during a renewal, the API server was stopped until the pause began.
+/// it during a renewal, the API server was stopped until the pause began. Our example client’s reply
+/// beats the deadline in about half of its recorded runs, so the first result is the worst case.
 #[test]
 fn leader_paused_during_renewal_steps_down_like_kube_controller_manager() {
     for (millis, duration, is_in_renewal, stepdowns) in
         [(4_130, 11, true, 1), (4_130, 6, true, 0), (5_000, 11, false, 0)]
     {
-        let trace =
-            run(leader(&format!("service=kubernetes&faults=pause:A:{millis}ms:{duration}")));
+        let trace = run(leader(&format!(
+            "service=kubernetes&worst-backoff=on&faults=pause:A:{millis}ms:{duration}"
+        )));
         assert_eq!(pauses_during_renewal(at_millis(millis), &trace), is_in_renewal);
         assert_eq!(trace.outcome.stepdowns, stepdowns, "{millis} {duration}");
     }

@@ -49,6 +49,11 @@ pub fn describe_assumption(assumption: Assumption) -> String {
             delay,
             " after the pause, which is the worst case.",
         ),
+        Assumption::SlowLastRetry(delay) => &timed(
+            "the library stops the work only when its last renewal times out, ",
+            delay,
+            " after the expiry, which is the worst case.",
+        ),
         Assumption::SlowNotification(delay) => &timed(
             "the library reports its lost connection only ",
             delay,

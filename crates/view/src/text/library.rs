@@ -93,7 +93,7 @@ pub fn abort_override(run: &Run) -> Option<String> {
             if !run.workload().is_leader() && has_aborted && !run.params().abort_on_lease_loss =>
         {
             Some(format!(
-                "With {name}, a holder that renews always stops when it loses the lock, even with abort=off."
+                "With {name}, a holder that renews stops when it learns that the lock is lost, even with abort=off."
             ))
         }
         Ordering::Less if is_latch && !run.setup().faults.is_empty() => Some(format!(

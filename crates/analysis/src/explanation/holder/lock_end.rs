@@ -4,9 +4,11 @@ use locksim_model::causes::{
     EndingFault, FaultId, LeasePeriod, LockEndCause, ObservedFault, SentWrite,
 };
 use locksim_model::event::{LockEndReason, MessageTopic};
+use locksim_model::fact::MessageFate;
 use locksim_model::{Event, EventKind, Fault, FaultKind, RenewalPolicy, Route, Target};
 
 use super::{Fate, Holder};
+use crate::diagnosis::Cause;
 use crate::explanation::step::{Disruption, ExpiryCause, ExpiryTimer, LockEnd, Step, StepKind};
 
 /// What happened to a holder, and why its lease then passed.
@@ -175,6 +177,9 @@ impl Holder<'_> {
             (None, Some(exit)) if exit.fault.kind == FaultKind::Crash => {
                 (Some(exit), ExpiryCause::Dead)
             }
+            (None, Some(_)) if attempt.released_at.or(attempt.acquired_at).is_none() => {
+                (exit, ExpiryCause::ExitBeforeGrant)
+            }
             (None, Some(_)) if attempt.released_at.is_none() => (exit, ExpiryCause::NotReleased),
             _ if !self.is_used() => {
                 let grant = obstacle(MessageTopic::Grant).or(obstacle(MessageTopic::Notification));
@@ -240,7 +245,7 @@ impl Holder<'_> {
         let Some(stall) =
             stalls.next().filter(|stall| work < lease || stall.span.duration() >= lease)
         else {
-            return (self.long_work(), ExpiryCause::NotRenewed);
+            return self.late_grant(period).unwrap_or((self.long_work(), ExpiryCause::NotRenewed));
         };
         let kind = stall.fault.kind;
         let duration = if kind == Delay { stall.fault.duration() } else { stall.span.duration() };
@@ -265,6 +270,23 @@ impl Holder<'_> {
             None => ExpiryCause::NotRenewed,
         };
         (self.caused_by(Some(stall)), cause)
+    }
+
+    /// Explains an overrun by a request or a grant that has used up part of `period` on its way.
+    fn late_grant(&self, period: LeasePeriod) -> Option<Lapse> {
+        let (setup, acquired_at) = (self.run.setup(), self.attempt.acquired_at?);
+        let streaks = |topic| self.run.failed_messages(self.attempt, topic);
+        let late =
+            streaks(MessageTopic::Request).chain(streaks(MessageTopic::Grant)).rfind(|streak| {
+                matches!(streak.fate, MessageFate::Delayed | MessageFate::Retransmitted)
+            })?;
+        let (fault, left) = (self.fault(late.fault), period.until.since(acquired_at));
+        let is_shortened = left + setup.max_latency() < setup.granted_lease();
+        let matters = setup.clients[self.client].work < setup.granted_lease()
+            || self.causes.contains(&Cause::Fault(fault.fault));
+        (is_shortened && matters).then(|| {
+            (self.caused_by(Some(fault)), ExpiryCause::LateGrant { kind: fault.fault.kind, left })
+        })
     }
 
     fn sent_writes(&self) -> impl Iterator<Item = &SentWrite> {

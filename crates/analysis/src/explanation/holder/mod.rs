@@ -31,6 +31,8 @@ pub(super) struct Holder<'a> {
     end_event: Option<usize>,
     /// The faults that can affect the client before its tenure ends, most likely culprit first.
     faults: Vec<ObservedFault>,
+    /// The inputs without which the run would end differently.
+    causes: Vec<Cause>,
 }
 
 /// What happened to a holder and to its lock. A step that decides nothing is `None`.
@@ -57,7 +59,7 @@ impl<'a> Holder<'a> {
         // A fault at the very time of the end can still come after it.
         faults.retain(|fault| end_event.is_none_or(|end| fault.event <= end));
         let attempt = attempt.unwrap_or_else(|| run.attempt_at(client, span.from));
-        Holder { run, client, index, tenure, attempt, end_event, faults }
+        Holder { run, client, index, tenure, attempt, end_event, faults, causes: causes.to_vec() }
     }
 
     /// Returns whether the holder was still acting on its lock when a fault began.

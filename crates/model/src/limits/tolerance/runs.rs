@@ -33,8 +33,9 @@ pub fn holder_runs(lock: &Setup, is_outage: bool) -> Vec<Setup> {
         });
     }
     let has_queue = matches!(profile.protocol, Protocol::Sessions(_));
-    // A holder's only random backoff is the one before it reconnects its session.
-    if profile.is_random && has_queue {
+    // Chance decides when a holder reconnects its session, and whether a reply beats its deadline after
+    // a pause.
+    if profile.is_random && has_queue || profile.is_timed_by_waiters() && !is_outage {
         run.backoff = Backoff::Longest;
     }
     let behaviors = [run].into_iter().chain(with_a_behaving_like_b(&run));

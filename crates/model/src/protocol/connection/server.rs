@@ -80,6 +80,7 @@ impl ConnectionService {
                 Reply::Released
             }
             Request::Claim(..)
+            | Request::Reacquire
             | Request::Confirm(_)
             | Request::Get
             | Request::CompareAndSwap { .. } => {

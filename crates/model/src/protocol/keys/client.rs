@@ -5,6 +5,7 @@
 //! client deletes its lock key on all servers and retries after a random delay. The same algorithm
 //! is used with a single server.
 
+use crate::clock::{ClientClock, LeaseDeadline};
 use crate::context::Context;
 use crate::counter::counters;
 use crate::event::{AbortReason, EventKind};
@@ -55,12 +56,16 @@ pub struct KeyLock {
     renews: bool,
 
     deadline: RenewalDeadline,
+    /// The local lease deadline, if the library retries renewals until then.
+    retries_until: Option<LeaseDeadline>,
 
     value: Option<LockValue>,
     round: Option<Round>,
     renew_at: Option<Time>,
     /// The number of attempts remaining, if they are limited.
     attempts_left: Option<u32>,
+    /// How late each attempt of this wait comes, once that has been drawn.
+    polling_drift: Option<Duration>,
     /// When the client stops trying to acquire the lock, if its wait has a time limit.
     wait_deadline: Option<Time>,
     /// When the library stops retrying, if no server has replied to its recent attempts.
@@ -74,7 +79,7 @@ pub struct KeyLock {
     claimed_period: Option<Period>,
 }
 
-counters!(KeyLock { deadline, round, renew_at, reconnect_at, sleeps_until });
+counters!(KeyLock { deadline, retries_until, round, renew_at, reconnect_at, sleeps_until });
 
 impl KeyLock {
     /// Creates a client that has not requested the lock yet.
@@ -93,10 +98,12 @@ impl KeyLock {
             servers,
             renews: options.renews,
             deadline: RenewalDeadline::default(),
+            retries_until: None,
             value: None,
             round: None,
             renew_at: None,
             attempts_left: rules.polling.max_attempts.filter(|_| options.is_blocking),
+            polling_drift: None,
             wait_deadline: None,
             error_deadline: None,
             reconnect_at: Time::ZERO,
@@ -142,6 +149,23 @@ impl KeyLock {
         self.round.is_some()
     }
 
+    /// Returns whether the connection of `message` is still open. A timeout closes it, unless it is
+    /// long-lived.
+    pub fn awaits(&self, message: &Message, context: &Context) -> bool {
+        let timeout =
+            context.network.transport().silence_timeout().unwrap_or(self.rules.request_timeout);
+        message.request_time().map_or(self.sleeps_until.is_some(), |sent_at| {
+            context.now < sent_at + timeout
+                || self.round.is_some_and(|round| round.sent_at == sent_at)
+        })
+    }
+
+    /// Returns whether a shutdown now would interrupt a request for the lock, and leave its key behind.
+    pub fn abandons_request(&self) -> bool {
+        self.options.client_rules.keys().is_interrupted_by_shutdown
+            && self.round.is_some_and(|round| round.operation == Operation::Acquire)
+    }
+
     /// Returns whether the library keeps renewing the lease automatically.
     pub fn keeps_lock_alive(&self) -> bool {
         self.renew_at.is_some() || self.round.is_some_and(|it| it.operation == Operation::Renew)
@@ -159,7 +183,12 @@ impl KeyLock {
     }
 
     /// Handles a timer.
-    pub fn on_timer(&mut self, timer: Timer, context: &mut Context) -> Option<LockEvent> {
+    pub fn on_timer(
+        &mut self,
+        timer: Timer,
+        clock: &ClientClock,
+        context: &mut Context,
+    ) -> Option<LockEvent> {
         match timer {
             Timer::Renew
                 if self.renew_at.is_some_and(|at| at < context.now)
@@ -174,6 +203,11 @@ impl KeyLock {
             // A timer that was due during a pause is handled late, but still triggers a renewal.
             Timer::Renew if self.renew_at.is_some_and(|at| at <= context.now) => {
                 self.renew_at = None;
+                if self.retries_until.is_some_and(|until| clock.has_reached(until, context.now)) {
+                    context.report(Fact::RenewalAbandoned(self.id, AbandonReason::Expiry));
+                    self.stop_renewing();
+                    return Some(LockEvent::Lost { assumed: true });
+                }
                 self.deadline.start(self.id, &self.options, context);
                 self.start_round(Operation::Renew, context);
                 None
@@ -190,7 +224,7 @@ impl KeyLock {
                 let round = self
                     .round
                     .filter(|it| it.sent_at == sent_at && it.timeout_at <= context.now)?;
-                self.finish_round(round, context)
+                self.finish_round(round, clock, context)
             }
             _ => None,
         }
@@ -201,6 +235,7 @@ impl KeyLock {
         &mut self,
         from: ServerId,
         message: Message,
+        clock: &ClientClock,
         context: &mut Context,
     ) -> Option<LockEvent> {
         if message == Message::PredecessorGone && self.sleeps_until.take().is_some() {
@@ -232,13 +267,20 @@ impl KeyLock {
         }
         round.replied |= bit & !round.failed;
         let round = *round;
-        if (round.replied | round.failed).count_ones() == u32::from(self.servers) {
-            return self.finish_round(round, context);
+        if (round.replied | round.failed).count_ones() == u32::from(self.servers)
+            || !library.awaits_all_servers && self.is_majority(round.succeeded)
+        {
+            return self.finish_round(round, clock, context);
         }
         None
     }
 
-    fn finish_round(&mut self, round: Round, context: &mut Context) -> Option<LockEvent> {
+    fn finish_round(
+        &mut self,
+        round: Round,
+        clock: &ClientClock,
+        context: &mut Context,
+    ) -> Option<LockEvent> {
         self.round = None;
         let [replies, grants] =
             [round.replied, round.succeeded].map(|bits| bits.count_ones() as u8);
@@ -247,12 +289,12 @@ impl KeyLock {
             self.error_deadline = None;
         }
         let until = round.sent_at + self.validity();
-        let has_majority = grants > self.servers / 2;
+        let has_majority = self.is_majority(round.succeeded);
         let is_valid = has_majority && until > context.now;
         let library = *self.options.client_rules.keys();
         match round.operation {
             Operation::Acquire if is_valid || has_majority && !library.checks_validity => {
-                self.on_lease_granted(round.sent_at, context);
+                self.on_lease_granted(round.sent_at, clock, context);
                 Some(LockEvent::Acquired { token: round.token, value: self.value, until })
             }
             Operation::Acquire => {
@@ -278,26 +320,10 @@ impl KeyLock {
                 })
             }
             Operation::Renew if is_valid => {
-                self.on_lease_granted(round.sent_at, context);
+                self.on_lease_granted(round.sent_at, clock, context);
                 Some(LockEvent::Renewed { until })
             }
-            Operation::Renew if all_replied && !has_majority => {
-                self.renew_at = None;
-                self.deadline.clear();
-                Some(LockEvent::Lost { assumed: false })
-            }
-            Operation::Renew => {
-                let delay = match self.options.client_rules.keys().renewal_retry {
-                    RenewalRetry::OnTimeout => reply_timeout(self.options.max_latency),
-                    RenewalRetry::After(delay) => delay,
-                    RenewalRetry::NextInterval(min_delay) => {
-                        min_delay.max(self.options.renewal_interval)
-                    }
-                    RenewalRetry::Never => return None,
-                };
-                self.schedule_renewal(round.sent_at + delay, context);
-                None
-            }
+            Operation::Renew => self.on_renewal_failed(round, clock, context),
             Operation::Release => {
                 let retries = match self.error_deadline_after(round, context) {
                     Some(deadline) => context.now < deadline,
@@ -309,6 +335,50 @@ impl KeyLock {
                 (!retries).then_some(LockEvent::Released)
             }
         }
+    }
+
+    /// Reports the loss if a majority has denied the renewal, and otherwise schedules the retry.
+    fn on_renewal_failed(
+        &mut self,
+        round: Round,
+        clock: &ClientClock,
+        context: &mut Context,
+    ) -> Option<LockEvent> {
+        let library = *self.options.client_rules.keys();
+        let is_denied = self.is_majority(round.replied & !round.succeeded);
+        if is_denied {
+            if library.renewal_retry != RenewalRetry::UntilExpiry {
+                self.deadline.clear();
+                return Some(LockEvent::Lost { assumed: false });
+            }
+            context.report(Fact::DenialIgnored(self.id));
+        }
+        let delay = match library.renewal_retry {
+            RenewalRetry::OnTimeout | RenewalRetry::UntilExpiry => {
+                reply_timeout(self.options.max_latency)
+            }
+            RenewalRetry::After(delay) => delay,
+            RenewalRetry::NextInterval(min_delay) => min_delay.max(self.options.renewal_interval),
+            RenewalRetry::Never => return None,
+        };
+        let expiry = self
+            .retries_until
+            .map_or(Time::NEVER, |until| clock.time_of_deadline(until, round.sent_at));
+        let last_chance = expiry - Duration::from_micros(1);
+        let next = match round.sent_at + delay {
+            retry_at if retry_at < expiry => retry_at,
+            _ if context.now == round.timeout_at => expiry + library.last_retry_overrun,
+            // The real library retries without a break, so a try is under way at the expiry.
+            _ if is_denied && context.now < last_chance => last_chance,
+            _ => expiry,
+        };
+        self.schedule_renewal(next, context);
+        None
+    }
+
+    /// Returns whether a bit mask has more than half of the servers.
+    fn is_majority(&self, servers: u8) -> bool {
+        servers.count_ones() > u32::from(self.servers / 2)
     }
 
     /// Returns the delay before the next attempt to acquire the lock, or `None` if the client gives
@@ -359,26 +429,41 @@ impl KeyLock {
         }
     }
 
-    fn request_timeout(&self) -> Duration {
-        timeout_covering_round_trip(self.rules.request_timeout, self.options.max_latency)
+    fn request_timeout(&self, operation: Operation) -> Duration {
+        let own = self
+            .options
+            .client_rules
+            .keys()
+            .acquire_timeout
+            .filter(|_| operation == Operation::Acquire);
+        timeout_covering_round_trip(
+            own.unwrap_or(self.rules.request_timeout),
+            self.options.max_latency,
+        )
     }
 
     /// Returns the delay before the next attempt, including jitter.
-    fn next_backoff(&self, context: &mut Context) -> Duration {
+    fn next_backoff(&mut self, context: &mut Context) -> Duration {
+        let max_drift = self.options.client_rules.keys().polling_drift;
+        let drift =
+            *self.polling_drift.get_or_insert_with(|| context.random.backoff_up_to(max_drift));
         let range = self.rules.polling.backoff_range(self.options.client_rules.keys().retry_jitter);
-        *range.start() + context.random.backoff_up_to(range.end().saturating_sub(*range.start()))
+        drift
+            + *range.start()
+            + context.random.backoff_up_to(range.end().saturating_sub(*range.start()))
     }
 
     /// Schedules the next renewal after the request sent at `sent_at` has acquired or renewed the
     /// lease.
-    fn on_lease_granted(&mut self, sent_at: Time, context: &mut Context) {
+    fn on_lease_granted(&mut self, sent_at: Time, clock: &ClientClock, context: &mut Context) {
         self.deadline.clear();
-        // A leader without a renewal deadline steps down when its lease expires, as with
-        // node-redlock's `using`.
-        if self.options.holds_until_canceled
+        if self.options.client_rules.keys().renewal_retry == RenewalRetry::UntilExpiry {
+            self.retries_until = Some(clock.lease_deadline(context.now, sent_at + self.validity()));
+        } else if self.options.holds_until_canceled
             && self.options.renewal_deadline.is_none()
             && self.options.client_rules.keys().reports_expiry
         {
+            // A leader without a renewal deadline steps down when its lease expires.
             self.deadline.set(self.id, sent_at + self.validity(), context);
         }
         self.schedule_renewal(sent_at + self.options.renewal_interval, context);
@@ -395,7 +480,7 @@ impl KeyLock {
     fn start_round(&mut self, operation: Operation, context: &mut Context) {
         let sent_at = context.now;
         let is_connected = operation != Operation::Acquire || sent_at >= self.reconnect_at;
-        let timeout = if is_connected { self.request_timeout() } else { Duration::ZERO };
+        let timeout = if is_connected { self.request_timeout(operation) } else { Duration::ZERO };
         self.round = Some(Round {
             operation,
             sent_at,

@@ -5,6 +5,8 @@
 
 mod expiry;
 
+use expiry::ClockStep;
+
 use crate::clock::{ClientClock, Clock};
 use crate::context::Context;
 use crate::counter::counters;
@@ -101,6 +103,8 @@ pub struct KeyService {
     min_hold: Duration,
     /// The clients' clocks. Empty unless they determine when the lock expires.
     client_clocks: Vec<ClientClock>,
+    /// The jumps of the clocks that a request reads before it arrives.
+    clock_steps: Vec<ClockStep>,
     holder: Option<ClientId>,
     /// The waiters to notify of the next release, or `None` if waiters poll.
     subscribers: Option<Vec<ClientId>>,
@@ -142,6 +146,7 @@ impl KeyService {
                 ClientClock::default();
                 if rules.uses_client_clocks { clients.into() } else { 0 }
             ],
+            clock_steps: Vec::new(),
             holder: None,
             next_token,
             is_reentrant: options.client_rules.keys().is_reentrant,
@@ -183,13 +188,13 @@ impl KeyService {
             );
         }
         self.check_expiry(to, context);
-        let reading = self.request_clock_reading(to, client, context.now);
+        let reading = self.request_clock_reading(to, client, request_sent_at, context.now);
         let period = if let Request::Claim(_, period) = request { Some(period) } else { None };
         if let Request::Acquire(_) | Request::Claim(..) = request {
             self.delete_if_expired(to, reading, Some(client), context);
         }
-        let from = self.lease_start(request_sent_at, context.now);
-        let lease_start = self.request_clock_reading(to, client, from);
+        let from = self.lease_start(request_sent_at, context);
+        let lease_start = self.request_clock_reading(to, client, request_sent_at, from);
         let began = |client, origin| Fact::LeaseBegan(Lease { client, server: to, from, origin });
         let (new_expiry, renew_mode) = (self.expiry(lease_start), self.renew_mode);
         let Some(server) =
@@ -214,7 +219,9 @@ impl KeyService {
                 self.set_key(to, client, value, token, lease_start, context);
                 Reply::Granted(token)
             }
-            Request::Get | Request::CompareAndSwap { .. } | Request::Close => return,
+            Request::Get | Request::Reacquire | Request::CompareAndSwap { .. } | Request::Close => {
+                return;
+            }
             Request::Acquire(_) | Request::Claim(..) | Request::Confirm(_) => {
                 let expiry = server.key.map(|key| key.expires_at).filter(|it| *it != Time::NEVER);
                 match (&mut self.subscribers, expiry) {

@@ -113,6 +113,11 @@ impl RecordLock {
         }
     }
 
+    /// Returns whether `message` belongs to the outstanding request.
+    pub fn awaits(&self, message: &Message) -> bool {
+        self.request_sent_at.is_some_and(|sent_at| message.request_time() == Some(sent_at))
+    }
+
     /// Returns whether the library keeps renewing the lease automatically.
     pub fn keeps_lock_alive(&self) -> bool {
         self.role == Role::Holder && self.renews
@@ -174,8 +179,12 @@ impl RecordLock {
         context: &mut Context,
     ) -> Option<LockEvent> {
         let Message::Reply { reply, request_sent_at } = message else { return None };
-        // After a pause, the reply races with the deadline. The model assumes that the reply loses.
-        if self.deadline.has_passed(context.now) {
+        // After a pause, a successful renewal races with the deadline. If it wins, the leader continues,
+        // although another may have taken over since.
+        let is_renewed = matches!(reply, Reply::Swapped { .. });
+        if self.deadline.has_passed(context.now)
+            && !(is_renewed && context.random.reply_wins_race())
+        {
             return None;
         }
         if reply == Reply::Stalled && self.request_sent_at == Some(request_sent_at) {

@@ -86,6 +86,7 @@ impl RecordService {
             }
             Request::Acquire(_)
             | Request::Claim(..)
+            | Request::Reacquire
             | Request::Confirm(_)
             | Request::Renew(_)
             | Request::Close => {

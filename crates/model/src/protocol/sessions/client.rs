@@ -154,6 +154,15 @@ impl SessionLock {
         }
     }
 
+    /// Returns whether the client is still connected, and has not resent the request of `message`.
+    pub fn awaits(&self, message: &Message, now: Time) -> bool {
+        let timeout = reply_timeout(self.options.max_latency);
+        self.reconnect_at.is_none()
+            && message
+                .request_time()
+                .map_or(*message == Message::PredecessorGone, |sent_at| now < sent_at + timeout)
+    }
+
     /// Returns whether the library keeps renewing the lease automatically.
     pub fn keeps_lock_alive(&self) -> bool {
         self.state == SessionState::Holding && self.renews
@@ -321,7 +330,14 @@ impl SessionLock {
                 Reply::Renewed { is_holder },
                 SessionState::Queued | SessionState::Confirming | SessionState::Holding,
             ) => self.on_renewed(sent_at, is_holder, context),
-            (
+            (Reply::Lost, SessionState::Holding)
+                if self.options.client_rules.sessions().reacquires_free_lock =>
+            {
+                self.send(Request::Reacquire, context);
+                None
+            }
+            (Reply::Denied, SessionState::Holding)
+            | (
                 Reply::Lost,
                 SessionState::Queued | SessionState::Confirming | SessionState::Holding,
             ) => self.on_session_lost(false, context),

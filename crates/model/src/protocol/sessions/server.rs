@@ -119,6 +119,14 @@ impl SessionService {
             Request::Confirm(token) => Some(self.confirm_ownership(client, token, context)),
             Request::Get => Some(self.status_reply(client)),
             Request::Claim(..) | Request::CompareAndSwap { .. } | Request::Close => None,
+            Request::Reacquire if self.is_free() => self
+                .acquire(client, request_sent_at, context)
+                .and(Some(Reply::Renewed { is_holder: true })),
+            Request::Reacquire => Some(if self.holder_id() == Some(client) {
+                Reply::Renewed { is_holder: true }
+            } else {
+                Reply::Denied
+            }),
             Request::Renew(_) => self.renew(client, request_sent_at, context),
             Request::Release(_) => {
                 let was_removed = self.remove_session(client, LockEndReason::Released, context);

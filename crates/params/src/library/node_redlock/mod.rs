@@ -5,10 +5,16 @@
 //! for each attempt. `acquire` deletes the keys of failed attempts only after the last one, and does
 //! not check how long a grant took. After a pause, Node.js runs the timers of ioredis before it reads
 //! the socket, so a reply that has arrived still times out.
+//!
+//! `using` repeats a failed extension, whatever the reason, and aborts the work only when one fails
+//! after the lock's local expiry. An operation succeeds as soon as a majority of the servers agrees
+//! (`_attemptOperation`).
 
 pub(super) mod syntax;
 
-use locksim_model::protocol::{CleanupPolicy, ClientRules, KeyClientRules, Transport};
+use locksim_model::protocol::{
+    CleanupPolicy, ClientRules, KeyClientRules, RenewalRetry, Transport,
+};
 use locksim_model::{AbortPolicy, Duration, Service, ServiceKind, Setup};
 
 use super::settings::{Relation, Rule, abort_on};
@@ -18,6 +24,9 @@ use super::{
 };
 use crate::Params;
 use crate::schema::{LEASE, NODES, RENEW, RENEW_THRESHOLD, RETRY, TRIES};
+
+/// The timeout of a command in the example client.
+const COMMAND_TIMEOUT: Duration = Duration::from_millis(500);
 
 /// The options of `Redlock`, and how the application acquires the lock.
 struct Settings {
@@ -56,6 +65,7 @@ impl Settings {
         // A timeout closes the connection, so the cleanup reaches only the other servers.
         let cleans_up =
             self.servers > 1 && (self.calls_using || setup.workload.kind().is_scheduled());
+        let has_time_to_retry = self.automatic_extension_threshold > COMMAND_TIMEOUT;
         setup.client_rules = ClientRules::Keys(KeyClientRules {
             renewal_threshold: Some(self.automatic_extension_threshold),
             renewal_delay: Duration::from_millis(50),
@@ -66,11 +76,14 @@ impl Settings {
                 CleanupPolicy::LeaveToExpire
             },
             checks_validity: false,
+            renewal_retry: RenewalRetry::UntilExpiry,
+            last_retry_overrun: if has_time_to_retry { COMMAND_TIMEOUT } else { Duration::ZERO },
+            awaits_all_servers: false,
             ignores_late_replies: true,
-            request_timeout: Some(Duration::from_millis(500)),
+            request_timeout: Some(COMMAND_TIMEOUT),
             ..KeyClientRules::STANDARD
         });
-        abort_on(setup, AbortPolicy::OnLocalExpiry);
+        abort_on(setup, AbortPolicy::OnLockLost);
     }
 
     fn rules(&self) -> Vec<Rule> {
@@ -85,7 +98,8 @@ impl Settings {
 
 const BEHAVIOR: &str = "A waiter throws after retryCount retries, which takes about 2 s by \
     default. acquire() does not renew the lock. using() does, but only when \
-    automaticExtensionThreshold is left, which is therefore its pause tolerance. \
+    automaticExtensionThreshold is left, which is therefore its pause tolerance. It retries a \
+    failed renewal, even a denied one, and aborts the work only when one fails after the expiry. \
     using() also measures the duration from its first attempt, so it aborts after a long wait. Our \
     example code and the model retry outside using().";
 

@@ -6,6 +6,10 @@
 //! it also demotes the primary after a process pause that starts during a renewal and outlasts the
 //! timeout, and PostgreSQL accepts writes for about 0.2 s after a pause, until Patroni demotes it.
 //!
+//! If its lease is gone, the primary creates the leader key again, and is demoted only if another
+//! member has it (`dcs/etcd3.py`, `_update_leader`). A real replica leaves a free key alone while the
+//! old primary's API still reports it as the primary. The model's replica cannot reach that API.
+//!
 //! Before a replica acquires the leader key, it waits up to 2 s for the old primary's API (`ha.py`,
 //! `fetch_node_status`). The validation rules come from `_validate_and_adjust_timeouts` in
 //! `config.py`.
@@ -50,6 +54,7 @@ impl Settings {
             ignores_late_replies: true,
             takeover_delay: Duration::from_millis(2_200),
             suspends_leadership: true,
+            reacquires_free_lock: true,
             notification_delay: Duration::from_millis(300),
             release_timeout: self.retry_timeout,
             ..SessionClientRules::STANDARD

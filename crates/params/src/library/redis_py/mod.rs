@@ -2,7 +2,9 @@
 //!
 //! A waiter retries at a fixed interval, `sleep`, without jitter (`lock.py`, `acquire`). It does
 //! not check how long a grant took to arrive. The example client renews from a separate thread, and
-//! only that variant confirms the lock before it works.
+//! only that variant confirms the lock before it works. A signal handler that exits raises its
+//! exception inside `acquire`, before the code that would release the lock. In real runs, each attempt
+//! takes up to 8 ms longer than `sleep` and the round trip.
 
 pub(super) mod syntax;
 
@@ -46,7 +48,9 @@ impl Settings {
         setup.client_rules = ClientRules::Keys(KeyClientRules {
             renewal_delay: Duration::from_millis(100),
             retry_jitter: Some(Duration::ZERO),
+            polling_drift: Duration::from_millis(10),
             cleanup: CleanupPolicy::LeaveToExpire,
+            is_interrupted_by_shutdown: true,
             // The renewing variant checks its lease. A scenario can make client A an exception.
             checks_validity: setup.clients[ClientId::B].renewal != RenewalPolicy::Never,
             on_error: RequestErrorPolicy::Throws {

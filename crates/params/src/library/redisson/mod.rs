@@ -48,6 +48,7 @@ impl Settings {
             renewal_delay: Duration::from_millis(200),
             resume_delay: Duration::from_millis(1_100),
             renewal_retry: RenewalRetry::NextInterval(Duration::from_secs(2)),
+            acquire_timeout: Some(Duration::from_secs(3)),
             checks_validity: false,
             on_error: RequestErrorPolicy::Throws {
                 min_retry_time: Duration::from_secs(3),

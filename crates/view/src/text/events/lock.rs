@@ -57,6 +57,9 @@ impl Narrator<'_> {
                 let caveat = match awareness {
                     ExpiryAwareness::Expected => String::new(),
                     ExpiryAwareness::Paused => format!(", but {me} is paused and cannot notice"),
+                    ExpiryAwareness::Retrying => {
+                        ", which its library checks only between its tries to renew".into()
+                    }
                     ExpiryAwareness::Unaware => format!(", but {me} does not check the time"),
                 };
                 format!("{me}’s lease expires{caveat}.")

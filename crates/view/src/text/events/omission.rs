@@ -12,6 +12,9 @@ use crate::text::names::{capitalize, format_instant};
 pub fn describe_omission(omission: OmissionKind, trace: &Trace) -> String {
     match omission {
         OmissionKind::Messages(streak) => describe_streak(streak, trace),
+        OmissionKind::LossReport(client) => format!(
+            "{client}’s renewal is denied, but its library keeps retrying and does not tell {client}."
+        ),
         OmissionKind::Jobs { first, last: None } => {
             format!("Job {first} is missed, as every later job will be.")
         }
@@ -37,6 +40,9 @@ fn describe_streak(streak: FailedMessages, trace: &Trace) -> String {
             return format!("{message} is held up in the network.");
         }
         MessageFate::Delayed => return format!("{message} is held up by the {fault}."),
+        MessageFate::Retransmitted => {
+            return format!("{message} was lost in the {fault}, and TCP now sends it again.");
+        }
         MessageFate::Dropped if kind == FaultKind::MessageLoss => {
             "is lost on the silent connection".into()
         }

@@ -28,7 +28,7 @@ impl VerdictWriter<'_> {
         let runs_next_job =
             self.run.workload().is_scheduled() && self.run.trace.outcome.missed == 0;
         match (cause, timer.restarted_by.map(fault_noun), timer.waiter) {
-            (FaultPlusWork { .. }, ..) => reason,
+            (FaultPlusWork { .. } | LateGrant { .. }, ..) => reason,
             (_, Some(fault), Some(waiter)) => format!(
                 "{reason}. Client {waiter} sees the last renewal only after the {fault}, and counts {lease} from then"
             ),
@@ -52,7 +52,9 @@ impl VerdictWriter<'_> {
             (ReleaseLost, ..) => format!(
                 "{reason} and no retry gets through, so the lock stays held until {expires}"
             ),
-            (NotReleased, ..) => format!("{reason}, so it stays held until {expires}"),
+            (NotReleased | ExitBeforeGrant, ..) => {
+                format!("{reason}, so it stays held until {expires}")
+            }
             (NotRenewed | SlowRelease, ..) => format!("{reason} when {expires}"),
             (Dead, ..) => format!("{reason}, and waits until {expires}"),
             (MinimumHold, ..) => format!("{reason}, and before that {expires}"),
@@ -103,6 +105,15 @@ impl VerdictWriter<'_> {
                 self.lease(),
                 if could_renew { ", which nothing renews" } else { "" }
             ),
+            LateGrant { kind, left } => format!(
+                "the {} holds up {holder}’s grant, while the {} lease is already running. The remaining {} is too short, and nothing renews it",
+                fault_noun(kind),
+                self.lease(),
+                format_duration(left)
+            ),
+            ExitBeforeGrant => {
+                format!("{holder} has exited before the grant arrived and cannot release the lock")
+            }
             WriteInFlight => {
                 format!("nothing renews the lock while the {} is in flight", self.write_noun())
             }

@@ -90,8 +90,8 @@ impl VerdictWriter<'_> {
             ("reads the file", "sends its write")
         };
         match progress {
-            _ if workload.is_leader() => format!("Leader {holder}"),
             Progress::Requested => format!("{holder} requests the lock, then"),
+            _ if workload.is_leader() => format!("Leader {holder}"),
             Progress::Acquired => format!("{holder} acquires the lock, then"),
             Progress::Working | Progress::Checked => format!("{holder} {start}, then"),
             Progress::Started => holder.to_string(),

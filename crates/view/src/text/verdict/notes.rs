@@ -64,6 +64,9 @@ impl VerdictWriter<'_> {
             Note::Reacquired(client) => format!(
                 "{client}’s library acquires the lock again, without telling {client} that it had lost the lock"
             ),
+            Note::IgnoredDenial(client) => format!(
+                "{client}’s renewal is denied, but that does not stop {client}: its library keeps retrying, and reports no loss before the lease would have expired"
+            ),
             Note::Retry(client, outcome) => retry_clause(*client, *outcome),
             Note::Rejections(count) if is_job => total(*count, "emails are dropped"),
             Note::Rejections(count) => total(*count, "writes are rejected"),

@@ -310,7 +310,8 @@ impl VerdictWriter<'_> {
                     "aborts"
                 };
                 let holds = if has_lock
-                    && ![StopReason::NoReply, StopReason::LocalExpiry].contains(&reason)
+                    && ![StopReason::NoReply, StopReason::LocalExpiry, StopReason::ExpiryAtRenewal]
+                        .contains(&reason)
                 {
                     " still holds the lock, but"
                 } else {
@@ -426,6 +427,9 @@ impl VerdictWriter<'_> {
         let backend = self.service.backend;
         match (reason, self.setup.renewal_deadline()) {
             (StopReason::LocalExpiry, _) => "it sees that its lease has expired".into(),
+            (StopReason::ExpiryAtRenewal, _) => {
+                "its library next tries to renew and finds the lease expired".into()
+            }
             (StopReason::RenewalDeadline, Some(deadline)) => {
                 let request =
                     if self.setup.profile().has_lease() { "renewal" } else { "check of the lock" };

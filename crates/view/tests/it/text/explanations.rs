@@ -199,7 +199,7 @@ fn lock_without_expiry_survives_a_clock_jump_because_it_never_expires() {
 #[test]
 fn wait_includes_the_attempts_in_which_the_waiter_gave_up() {
     assert_explains(
-        "library=redsync&scenario=partition&pause=6&retry-work=on",
+        "library=redsync&scenario=crash&retry-work=on",
         &["waiting 7.8 s", "B gives up waiting"],
         &[],
     );
@@ -423,4 +423,45 @@ fn summary_states_only_the_lag_that_a_failover_really_has() {
     let summary = run_summary(&Run::of(&resolve_query("service=redis&scenario=failover&lag=0")));
     assert_eq!(summary.matches("The replica lags by").count(), 1, "{summary}");
     assert!(summary.contains("the least with which it misses A’s lock"), "{summary}");
+}
+
+#[test]
+fn denied_renewal_that_the_library_retries_is_named() {
+    assert_explains(
+        "library=node-redlock&scenario=custom&renew=on&work=5.36&renew-threshold=2.5&latency=5&faults=revoke:B:work~2.85&starts=2.48,0.38&retry=300&tries=18",
+        &["B’s write is lost", "B’s renewal is denied, but that does not stop B"],
+        &["aborts"],
+    );
+}
+
+#[test]
+fn write_during_the_last_retry_of_a_renewal_names_that_worst_case() {
+    assert_explains(
+        "library=node-redlock&scenario=custom&renew=on&work=5.3&renew-threshold=2.5&tries=100&faults=partition:A-service:1",
+        &["write is lost", "when its last renewal times out, 0.5 s after the expiry"],
+        &[],
+    );
+}
+
+#[test]
+fn late_grant_says_how_much_of_the_lease_is_left() {
+    assert_explains(
+        "library=shedlock&scenario=custom&lease=3&work=3.01&every=2.47&hold=3&latency=5&faults=partition:A-service:2.461:0.32,pause:A:5.79:2.02&starts=2.46,3.06",
+        &["jobs overlap", "The partition holds up A’s grant", "The remaining 2.67 s"],
+        &[],
+    );
+}
+
+#[test]
+fn shutdown_during_the_request_explains_the_lock_that_is_left_behind() {
+    assert_explains(
+        "library=redis-py&workload=cron&scenario=custom&lease=3&work=3.19&every=4.05&latency=5&faults=stop:A:0.651&starts=0.65,2.49",
+        &["Job 1’s email is never sent", "has exited before the grant arrived"],
+        &[],
+    );
+    assert_explains(
+        "library=client-go&scenario=custom&faults=stop:A:0.05",
+        &["has exited before the grant arrived"],
+        &["Leader A"],
+    );
 }

@@ -1,11 +1,21 @@
 //! Expiry of the lock key, according to either the server's clock or the clients' clocks.
 
 use super::KeyService;
+
 use crate::clock::{ClientClock, Ppm};
 use crate::context::Context;
 use crate::fact::Fact;
-use crate::node::{ClientId, ServerId};
+use crate::node::{ClientId, Node, ServerId};
 use crate::time::{Duration, Time};
+
+/// A jump of the clock of `owner`, from the reading `before` to the reading `after`.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub(super) struct ClockStep {
+    owner: Node,
+    at: Time,
+    before: Time,
+    after: Time,
+}
 
 impl KeyService {
     /// Deletes the lock key on a server if it has expired. With client clocks, it must have expired
@@ -23,9 +33,18 @@ impl KeyService {
         context: &mut Context,
     ) {
         if let Some(server) = self.servers.get_mut(id.index()) {
+            let (at, before) = (context.now, server.clock.reading_at(context.now));
             match slew {
                 None => server.clock.step(by),
                 Some(rate) => server.clock.slew(context.now, by, rate),
+            }
+            if context.network.transport().has_transactions() {
+                self.clock_steps.push(ClockStep {
+                    owner: Node::Server(id),
+                    at,
+                    before,
+                    after: server.clock.reading_at(at),
+                });
             }
         }
         self.check_expiry(id, context);
@@ -41,23 +60,47 @@ impl KeyService {
         context: &mut Context,
     ) {
         if let Some(stored) = self.client_clocks.get_mut(client.index()) {
+            let [before, after] = [*stored, clock].map(|clock| clock.reading_at(context.now));
+            self.clock_steps.push(ClockStep {
+                owner: Node::Client(client),
+                at: context.now,
+                before,
+                after,
+            });
             *stored = clock;
             self.schedule_expiry_check(ServerId::FIRST, context);
         }
     }
 
-    /// Returns the clock reading that a server uses to handle a request from `client`.
-    pub(super) fn request_clock_reading(&self, id: ServerId, client: ClientId, now: Time) -> Time {
-        let client_clock = self.client_clocks.get(client.index());
-        client_clock
-            .map_or_else(|| self.slowest_clock_reading(id, now), |clock| clock.reading_at(now))
+    /// Returns the clock reading for the time `at` in a request that `client` sent at `sent_at`. A request
+    /// that has already read its clock is not affected by a later jump.
+    pub(super) fn request_clock_reading(
+        &self,
+        id: ServerId,
+        client: ClientId,
+        sent_at: Time,
+        at: Time,
+    ) -> Time {
+        let (owner, reading) = match self.client_clocks.get(client.index()) {
+            Some(clock) => (Node::Client(client), clock.reading_at(at)),
+            None => (Node::Server(id), self.slowest_clock_reading(id, at)),
+        };
+        let missed =
+            self.clock_steps.iter().filter(|step| step.owner == owner && sent_at < step.at);
+        missed.fold(reading, |reading, step| {
+            reading + step.before.since(step.after) - step.after.since(step.before)
+        })
     }
 
-    /// Returns the time from which a requested lease counts. A client that uses its own
-    /// clock reads it before it sends the request, so a delay shortens the lease. The usual latency
-    /// does not, because a rival's reading is just as old when it arrives.
-    pub(super) fn lease_start(&self, sent_at: Time, now: Time) -> Time {
-        if self.client_clocks.is_empty() { now } else { now.min(sent_at + self.max_latency) }
+    /// Returns the time from which a requested lease counts. A client that uses its own clock reads it
+    /// before it sends the request, and a transaction before it commits, so a delay shortens the lease.
+    /// The usual latency does not, because a rival's reading is just as old when it arrives.
+    pub(super) fn lease_start(&self, sent_at: Time, context: &Context) -> Time {
+        if context.network.transport().has_transactions() || !self.client_clocks.is_empty() {
+            context.now.min(sent_at + self.max_latency)
+        } else {
+            context.now
+        }
     }
 
     pub(super) fn slowest_clock_reading(&self, id: ServerId, now: Time) -> Time {
