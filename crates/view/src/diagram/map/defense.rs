@@ -81,7 +81,10 @@ impl Defense {
         match (self, on) {
             (Defense::LongerLease, _) if !params.profile().expires() => Vec::new(),
             (Defense::LongerLease, _) => {
-                vec![Params { lease: baseline * (1 + u64::from(on)), ..params }]
+                let edit = Params { lease: baseline * (1 + u64::from(on)), ..params };
+                // A library may raise both leases to its minimum.
+                let requested = |params: Params| params.resolve().setup().service.requested_lease();
+                Vec::from_iter((requested(edit) != requested(params)).then_some(edit))
             }
             (Defense::Renewal, _) => {
                 let explicit = if on { RenewalChoice::On } else { RenewalChoice::Off };

@@ -250,3 +250,9 @@ fn image_has_map_only_if_page_shows_it_and_no_text_is_clipped() {
         }
     }
 }
+
+#[test]
+fn longer_lease_is_unavailable_if_the_library_raises_both_leases_to_its_minimum() {
+    let run = resolve_query("library=patroni&workload=update&lease=5");
+    assert!(Defense::LongerLease.toggled(&run, seconds(5)).is_err());
+}
