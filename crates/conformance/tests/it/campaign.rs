@@ -219,6 +219,11 @@ fn model_allows_the_real_outcomes_that_it_once_ruled_out() {
     };
     for (query, duration_ms, real) in [
         (
+            "library=shedlock&lease=3&work=3.01&every=2.47&hold=3&faults=partition:A-service:2.461:0.32,pause:A:5.79:2.02&starts=2.46,3.06",
+            12_000,
+            real(280, true, 380),
+        ),
+        (
             "library=node-redlock&renew=on&work=5.36&renew-threshold=2.5&faults=revoke:B:work~2.85&starts=2.48,0.38&retry=300&tries=18",
             12_000,
             real(2_290, true, 20),

@@ -24,8 +24,10 @@ use crate::time::Duration;
 /// the owner and the time, and writes. This assumes a synchronous replica, because an asynchronous
 /// one can also lose commits.
 ///
-/// Not modeled: the delay between reading the clock and updating the row (ShedLock#132). Adjusting
-/// a clock does not change when a job starts. Use the `starts` URL parameter for that.
+/// A request reads the clock before it arrives, so a delay or a short partition shortens its lease.
+///
+/// Not modeled: the row lock of a transaction that has not committed. Adjusting a clock does not change
+/// when a job starts. Use the `starts` URL parameter for that.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct ShedLock {
     /// The `lockAtMostFor` setting.
