@@ -7,6 +7,7 @@ use locksim_check::adviser::{FindingId, assess, replay_with_settings};
 use locksim_check::query::CheckQuery;
 use locksim_check::symptoms::{SymptomInfo, symptom_info};
 use locksim_check::text::{FindingText, Report};
+use locksim_conformance::campaign::predicts_lost_lock;
 use locksim_conformance::clients::Case;
 use locksim_params::library::{LibrarySpec, LogMessage, SymptomId};
 use locksim_params::{Keyword, Query};
@@ -118,7 +119,11 @@ impl SymptomsPage<'_> {
         for case in self.recorded_cases.iter().filter(|it| it.find_log_line(message).is_some()) {
             let run = case.resolved();
             let cause = message_trigger(run.setup().faults.first().map(|fault| fault.kind));
+            // A fault is not the cause if the lock is lost without it too.
+            let is_bystander =
+                !run.setup().faults.is_empty() && predicts_lost_lock(&run.setup().with_faults([]));
             if run.params().library() == Some(library)
+                && !is_bystander
                 && causes.iter().all(|(known, _)| *known != cause)
             {
                 causes.push((cause, run.print()));
