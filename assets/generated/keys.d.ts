@@ -94,7 +94,7 @@ export interface Keys {
   "pool"?: "session" | "transaction";
   /** How long PostgreSQL keeps the connection to an unresponsive host open, in seconds: the TCP keepalive idle time plus all probes. */
   "keepalive"?: string | number;
-  /** Whether a client that polls for the lock or reconnects gets worst-case backoff delays instead of random delays. A Kubernetes leader that resumes after its renewal deadline then also always steps down, even if the reply has arrived. */
+  /** Whether a client that polls for the lock or reconnects gets worst-case backoff delays instead of random delays. A Kubernetes leader that pauses during a renewal and resumes after its deadline then also always steps down, even if the reply has arrived. */
   "worst-backoff"?: boolean | "on" | "off";
   /** @deprecated Use `worst-backoff`. */
   "unlucky"?: Keys["worst-backoff"];

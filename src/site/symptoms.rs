@@ -120,11 +120,12 @@ impl SymptomsPage<'_> {
             let run = case.resolved();
             let cause = message_trigger(run.setup().faults.first().map(|fault| fault.kind));
             // A fault is not the cause if the lock is lost without it too.
-            let is_bystander =
-                !run.setup().faults.is_empty() && predicts_lost_lock(&run.setup().with_faults([]));
+            let is_bystander = || {
+                !run.setup().faults.is_empty() && predicts_lost_lock(&run.setup().with_faults([]))
+            };
             if run.params().library() == Some(library)
-                && !is_bystander
                 && causes.iter().all(|(known, _)| *known != cause)
+                && !is_bystander()
             {
                 causes.push((cause, run.print()));
             }

@@ -252,8 +252,12 @@ impl Setup {
     fn reads_clock(&self, client: ClientId) -> bool {
         self.clients[client].checks_lease
             || self.abort_policy(client) == AbortPolicy::OnLocalExpiry
-            || self.has_renewals()
-                && self.client_rules.keys().renewal_retry == RenewalRetry::UntilExpiry
+            || self.checks_expiry_at_renewal()
+    }
+
+    /// Returns whether the clients' library checks the local lease deadline each time it tries to renew.
+    pub fn checks_expiry_at_renewal(&self) -> bool {
+        self.has_renewals() && self.client_rules.keys().renewal_retry == RenewalRetry::UntilExpiry
     }
 
     /// Returns whether `fault` is possible for this service and its target is part of the run.

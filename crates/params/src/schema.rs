@@ -242,7 +242,7 @@ keys! {
         |params| params.has_option(ServiceOption::Pool), params.pool, to_keyword_value(PoolMode::keyword), from_keyword_value(PoolMode::from_keyword);
     KEEPALIVE "keepalive" as "An unresponsive host is dropped after": ValueKind::Seconds(ranges::KEEPALIVE), "How long PostgreSQL keeps the connection to an unresponsive host open, in seconds: the TCP keepalive idle time plus all probes.",
         |params| params.has_option(ServiceOption::Keepalive), params.keepalive, Value::Duration, Value::duration;
-    WORST_BACKOFF "worst-backoff" as "Clients use the worst-case backoff": ValueKind::Switch, "Whether a client that polls for the lock or reconnects gets worst-case backoff delays instead of random delays. A Kubernetes leader that resumes after its renewal deadline then also always steps down, even if the reply has arrived.",
+    WORST_BACKOFF "worst-backoff" as "Clients use the worst-case backoff": ValueKind::Switch, "Whether a client that polls for the lock or reconnects gets worst-case backoff delays instead of random delays. A Kubernetes leader that pauses during a renewal and resumes after its deadline then also always steps down, even if the reply has arrived.",
         |params| params.has_option(ServiceOption::WorstBackoff), params.worst_backoff, Value::Switch, Value::switch;
     NODES "nodes" as "Servers": ValueKind::Choice(SERVER_COUNTS), "The number of Redlock servers.",
         |params| params.has_option(ServiceOption::Nodes), params.nodes, server_count_value,

@@ -1,7 +1,6 @@
 //! Annotations for what a client knows about its lock.
 
 use locksim_model::event::{LockValue, Token};
-use locksim_model::protocol::RenewalRetry;
 use locksim_model::{AbortPolicy, ClientId, Event, EventKind, Time};
 
 use super::cursor::{AcquireFailure, TraceCursor, ends_interruption};
@@ -138,11 +137,7 @@ impl LockAnnotation {
                     _ if state.dead || state.in_doubt => ExpiryAwareness::Expected,
                     _ if state.paused => ExpiryAwareness::Paused,
                     AbortPolicy::OnLocalExpiry => ExpiryAwareness::Expected,
-                    _ if setup.has_renewals()
-                        && setup.client_rules.keys().renewal_retry == RenewalRetry::UntilExpiry =>
-                    {
-                        ExpiryAwareness::Retrying
-                    }
+                    _ if setup.checks_expiry_at_renewal() => ExpiryAwareness::Retrying,
                     _ => ExpiryAwareness::Unaware,
                 })
             }

@@ -119,14 +119,7 @@ impl SessionService {
             Request::Confirm(token) => Some(self.confirm_ownership(client, token, context)),
             Request::Get => Some(self.status_reply(client)),
             Request::Claim(..) | Request::CompareAndSwap { .. } | Request::Close => None,
-            Request::Reacquire if self.is_free() => self
-                .acquire(client, request_sent_at, context)
-                .and(Some(Reply::Renewed { is_holder: true })),
-            Request::Reacquire => Some(if self.holder_id() == Some(client) {
-                Reply::Renewed { is_holder: true }
-            } else {
-                Reply::Denied
-            }),
+            Request::Reacquire => Some(self.reacquire(client, request_sent_at, context)),
             Request::Renew(_) => self.renew(client, request_sent_at, context),
             Request::Release(_) => {
                 let was_removed = self.remove_session(client, LockEndReason::Released, context);
@@ -306,6 +299,17 @@ impl SessionService {
             }
         }
         Some(self.status_reply(client))
+    }
+
+    fn reacquire(&mut self, client: ClientId, sent_at: Time, context: &mut Context) -> Reply {
+        if self.is_free() {
+            self.acquire(client, sent_at, context);
+        }
+        if self.holder_id() == Some(client) {
+            Reply::Renewed { is_holder: true }
+        } else {
+            Reply::Denied
+        }
     }
 
     fn confirm_ownership(

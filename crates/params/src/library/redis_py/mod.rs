@@ -3,8 +3,8 @@
 //! A waiter retries at a fixed interval, `sleep`, without jitter (`lock.py`, `acquire`). It does
 //! not check how long a grant took to arrive. The example client renews from a separate thread, and
 //! only that variant confirms the lock before it works. A signal handler that exits raises its
-//! exception inside `acquire`, before the code that would release the lock. In real runs, each attempt
-//! takes up to 8 ms longer than `sleep` and the round trip.
+//! exception inside `acquire`, before the code that would release the lock. In one real run, each
+//! attempt took about 8 ms longer than `sleep` and the round trip.
 
 pub(super) mod syntax;
 

@@ -1,7 +1,6 @@
 //! Expiry of the lock key, according to either the server's clock or the clients' clocks.
 
 use super::KeyService;
-
 use crate::clock::{ClientClock, Ppm};
 use crate::context::Context;
 use crate::fact::Fact;
