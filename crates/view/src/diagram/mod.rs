@@ -37,6 +37,6 @@ pub use slider::{snap_to_step, value_after_key_press};
 pub use story::{InFlightMessage, Keyframe, KeyframeKind, Playhead, Story};
 pub use svg::{adaptive_svg_file, svg};
 pub use timeline::{
-    ComparedRun, Diagram, DrawOptions, Footer, Handle, HandleKind, HandlePosition, Lane, Lanes,
-    Layout, StepMarker, axis, draw, handles,
+    ComparedRun, Diagram, DrawOptions, Handle, HandleKind, HandlePosition, Lane, Lanes, Layout,
+    StepMarker, StorageLanes, axis, draw, handles,
 };

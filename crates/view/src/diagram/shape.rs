@@ -1,8 +1,10 @@
 //! Drawing primitives.
 
+use locksim_model::ClientId;
+
 use super::geometry::{Point, Rect};
 pub use super::metrics::text_width;
-use super::palette::ColorRole;
+use super::palette::{ColorRole, Shade};
 
 /// A drawing primitive.
 #[derive(Clone, PartialEq, Debug)]
@@ -166,6 +168,24 @@ impl Style {
         Style { fill: Some(color), ..Style::default() }
     }
 
+    /// Returns the style of a lock holder's bar.
+    pub(crate) fn holder(client: ClientId) -> Style {
+        Style::fill(ColorRole::for_client(client))
+            .with_stroke(ColorRole::Client(client, Shade::Outline), 1.5)
+    }
+
+    /// Returns the style of a client's data or token, with an outline that separates it from its neighbors.
+    pub(crate) fn data(client: ClientId, outline_width: f64) -> Style {
+        // Clients B and D have light colors, which need an outline to stand out from the background.
+        let is_light = client.index() % 2 == 1;
+        let outline = if is_light {
+            ColorRole::Client(client, Shade::Outline)
+        } else {
+            ColorRole::Background
+        };
+        Style::fill(ColorRole::for_client(client)).with_stroke(outline, outline_width)
+    }
+
     /// Adds a solid outline.
     pub(crate) fn with_stroke(self, color: ColorRole, width: f64) -> Style {
         Style { stroke: Some(Stroke::new(color, width)), ..self }
@@ -187,6 +207,16 @@ impl Stroke {
     pub fn new(color: ColorRole, width: f64) -> Stroke {
         Stroke { color, width, dashes: None }
     }
+
+    /// Returns the stroke of a client's messages.
+    pub(crate) fn of_client(client: ClientId, width: f64) -> Stroke {
+        Stroke::new(ColorRole::Client(client, Shade::Outline), width)
+    }
+
+    /// Returns this stroke with dashes and gaps of the given lengths.
+    pub(crate) fn dashed(self, dash: f64, gap: f64) -> Stroke {
+        Stroke { dashes: Some((dash, gap)), ..self }
+    }
 }
 
 impl Text {
@@ -203,6 +233,11 @@ impl Text {
             color,
             is_moving,
         }
+    }
+
+    /// Creates bold text that is centered on `at`.
+    pub(crate) fn centered(content: &str, at: Point, size: i32, color: ColorRole) -> Text {
+        Text { is_centered: true, is_bold: true, ..Text::new(content, at, size, color) }
     }
 
     /// Returns the bounding box of the text.

@@ -1,54 +1,218 @@
-//! What the parts of a diagram are drawn from, and what they return.
+//! What the parts of a diagram return. Drawings are combined with `+`.
+
+use std::ops::{Add, AddAssign};
 
 use locksim_model::Time;
 
-use super::placement::Label;
-use super::{Layer, Priority};
-use crate::diagram::axis::TimeAxis;
-use crate::diagram::collision::ObstacleKind;
-use crate::diagram::geometry::Rect;
-use crate::diagram::shape::Shape;
+use super::frame::Frame;
+use super::label::Label;
+use crate::diagram::collision::{ObstacleKind, PlacedLabel};
+use crate::diagram::geometry::{Point, Rect, Within as _};
+use crate::diagram::palette::ColorRole;
+use crate::diagram::shape::{Shape, Stroke, Style, Text};
 
-/// The horizontal coordinates of a diagram, and how much of the run it shows.
-#[derive(Clone, Copy)]
-pub struct Viewport<'a> {
-    pub axis: &'a TimeAxis,
-    /// The x coordinate of the left end of the axis.
-    pub left: f64,
-    /// The x coordinate of the right end of the axis.
-    pub right: f64,
-    /// The playhead time, or `None` if the whole run is shown.
-    pub now: Option<Time>,
+/// The z-order of shapes, from back to front.
+#[derive(Clone, Copy, Debug)]
+pub enum Layer {
+    /// Shading behind all lanes.
+    Backdrop,
+    /// Background fills and guide lines.
+    Background,
+    /// Messages between lanes.
+    Message,
+    /// Bars, which show states that last for some time.
+    Bar,
+    /// Markers for instantaneous events.
+    Marker,
+    /// Axis breaks.
+    AxisBreak,
+    /// Labels and their backgrounds.
+    Text,
+    /// Shapes that must never be covered.
+    Top,
 }
 
-impl Viewport<'_> {
-    /// Returns whether playback has reached `at`. This is always true if the whole run is shown.
-    pub fn has_reached(self, at: Time) -> bool {
-        self.now.is_none_or(|now| now >= at)
-    }
-
-    /// Returns the x coordinate of a time.
-    pub fn x(self, at: Time) -> f64 {
-        self.left + self.axis.x(at)
-    }
-
-    /// Returns the x coordinate of a time, clamped to the playhead.
-    pub fn visible_x(self, at: Time) -> f64 {
-        self.x(self.now.map_or(at, |now| now.min(at)))
-    }
+/// The order in which requests get their space, from first to last.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Priority {
+    /// Requests that avoid only what precedes them in their drawing.
+    Immediate,
+    /// Labels for violations and rejected writes.
+    Violation,
+    /// Labels for the faults that cause violations.
+    Fault,
+    /// Labels for conflicts between clients.
+    Conflict,
+    /// Labels for the lock holder and its reads.
+    Lock,
+    /// Labels for details that help to explain the run.
+    Detail,
+    /// Labels for normal operation.
+    Routine,
+    /// Labels that only repeat what the shapes already show.
+    Optional,
 }
 
-/// One part of a diagram. Its labels are placed once the shapes of all parts are known.
+/// Shapes, the areas that they occupy, and requests for free space.
 #[derive(Default)]
+#[must_use]
 pub struct Drawing {
-    pub shapes: Vec<(Layer, Shape)>,
-    /// The areas that labels must avoid.
-    pub obstacles: Vec<(Rect, ObstacleKind)>,
-    pub labels: Vec<(Priority, Label)>,
+    pub elements: Vec<Element>,
+}
+
+/// One item of a [`Drawing`].
+pub enum Element {
+    Shape(Layer, Shape),
+    /// An area that requests must avoid.
+    Obstacle(Rect, ObstacleKind),
+    /// Alternatives in order of preference, of which only the first that fits is drawn.
+    Request(Priority, Vec<Candidate>),
+}
+
+/// One way to meet a request.
+pub enum Candidate {
+    /// A label, which fits if one of its texts does.
+    Label(Label),
+    /// A label whose shapes depend on where it is placed.
+    Callout(Label, Box<dyn Fn(&PlacedLabel) -> Drawing>),
+    /// A drawing that fits if `area` is free of obstacles up to the kind that it `avoids`.
+    Fixed { area: Rect, avoids: ObstacleKind, drawing: Drawing },
+    /// A drawing that always fits.
+    Fallback(Drawing),
 }
 
 impl Drawing {
-    pub fn add(&mut self, layer: Layer, shapes: impl IntoIterator<Item = Shape>) {
-        self.shapes.extend(shapes.into_iter().map(|shape| (layer, shape)));
+    /// Hides the shapes until playback reaches `at`. Obstacles and requests remain, so that labels
+    /// do not move when the shapes appear.
+    pub fn since(mut self, frame: &Frame, at: Time) -> Drawing {
+        if !frame.has_reached(at) {
+            self.elements.retain(|element| !matches!(element, Element::Shape(..)));
+        }
+        self
     }
+
+    /// Returns a candidate that fits if `area` is free of obstacles up to the kind that it `avoids`.
+    pub fn if_free(self, area: Rect, avoids: ObstacleKind) -> Candidate {
+        Candidate::Fixed { area, avoids, drawing: self }
+    }
+
+    /// Postpones this drawing until it is the turn of `priority`.
+    pub fn deferred(self, priority: Priority) -> Drawing {
+        request(priority, vec![Candidate::Fallback(self)])
+    }
+}
+
+impl From<Element> for Drawing {
+    fn from(element: Element) -> Drawing {
+        Drawing { elements: vec![element] }
+    }
+}
+
+impl From<Option<Drawing>> for Drawing {
+    fn from(drawing: Option<Drawing>) -> Drawing {
+        drawing.unwrap_or_default()
+    }
+}
+
+impl<T: Into<Drawing>> AddAssign<T> for Drawing {
+    fn add_assign(&mut self, other: T) {
+        self.elements.append(&mut other.into().elements);
+    }
+}
+
+impl<T: Into<Drawing>> Add<T> for Drawing {
+    type Output = Drawing;
+
+    fn add(mut self, other: T) -> Drawing {
+        self += other;
+        self
+    }
+}
+
+pub fn shape(layer: Layer, shape: Shape) -> Drawing {
+    Element::Shape(layer, shape).into()
+}
+
+/// The width below which a rectangle is omitted, in pixels. That includes any ahead of the playhead.
+const MIN_WIDTH: f64 = 0.05;
+
+pub fn rect(layer: Layer, area: Rect, style: Style) -> Drawing {
+    (area.width() > MIN_WIDTH).then(|| shape(layer, Shape::rect(area, style))).into()
+}
+
+pub fn round_rect(layer: Layer, area: Rect, radius: f64, style: Style) -> Drawing {
+    (area.width() > MIN_WIDTH).then(|| shape(layer, Shape::round_rect(area, radius, style))).into()
+}
+
+pub fn polygon(layer: Layer, corners: &[Point], style: Style) -> Drawing {
+    shape(layer, Shape::Polygon { corners: corners.into(), style })
+}
+
+pub fn circle(layer: Layer, center: Point, radius: f64, style: Style) -> Drawing {
+    shape(layer, Shape::Circle { center, radius, style })
+}
+
+pub fn line(layer: Layer, points: &[Point], stroke: Stroke) -> Drawing {
+    shape(layer, Shape::Line { points: points.into(), stroke })
+}
+
+pub fn horizontal(layer: Layer, left: f64, right: f64, y: f64, stroke: Stroke) -> Drawing {
+    line(layer, &[Point::new(left, y), Point::new(right, y)], stroke)
+}
+
+pub fn vertical(layer: Layer, x: f64, from: f64, to: f64, stroke: Stroke) -> Drawing {
+    line(layer, &[Point::new(x, from), Point::new(x, to)], stroke)
+}
+
+/// Draws a horizontal dotted line, which indicates that nothing is happening.
+pub fn dotted_line(left: f64, right: f64, y: f64, color: ColorRole) -> Drawing {
+    let stroke = Stroke::new(color, 2.0).dashed(2.0, 5.0);
+    (right - left > 5.0).then(|| horizontal(Layer::Background, left, right, y, stroke)).into()
+}
+
+/// Draws a line with an arrowhead at `to`.
+pub fn arrow(from: Point, to: Point, stroke: Stroke) -> Drawing {
+    let [shaft, head] = Shape::arrow(from, to, stroke);
+    shape(Layer::Marker, shaft) + shape(Layer::Marker, head)
+}
+
+/// Draws text at a fixed position.
+pub fn text(layer: Layer, text: Text) -> Drawing {
+    shape(layer, Shape::Text(text))
+}
+
+pub fn obstacle(area: Rect, kind: ObstacleKind) -> Drawing {
+    Element::Obstacle(area, kind).into()
+}
+
+/// Reserves an area that nothing may cover.
+pub fn solid(area: Rect) -> Drawing {
+    obstacle(area, ObstacleKind::Solid)
+}
+
+/// Reserves the area along a line, so that labels avoid it.
+pub fn corridor(from: Point, to: Point) -> Drawing {
+    let mut drawing = Drawing::default();
+    let segments = ((to.x - from.x).abs() / 4.0).ceil().within(1.0, 12.0);
+    let at = |index: u8| from.lerp(to, f64::from(index) / segments);
+    for (start, end) in (0..segments as u8).map(|index| (at(index), at(index + 1))) {
+        let area = Rect::new(start.x - 2.0, start.y.min(end.y), end.x + 2.0, start.y.max(end.y));
+        drawing += obstacle(area, ObstacleKind::Line);
+    }
+    drawing
+}
+
+/// Requests space for the first of `candidates` that fits.
+pub fn request(priority: Priority, candidates: Vec<Candidate>) -> Drawing {
+    Element::Request(priority, candidates).into()
+}
+
+/// Requests space for a label, which is omitted if none of its texts fits.
+pub fn label(priority: Priority, label: Label) -> Drawing {
+    first_label(priority, vec![label])
+}
+
+/// Requests space for the first of several alternative labels that fits.
+pub fn first_label(priority: Priority, alternatives: Vec<Label>) -> Drawing {
+    request(priority, alternatives.into_iter().map(Candidate::Label).collect())
 }

@@ -1,6 +1,6 @@
 //! Draws the headline of each run of a comparison below that run's storage.
 
-use super::Layout;
+use super::options::Layout;
 use crate::diagram::geometry::{Point, Rect};
 use crate::diagram::metrics::wrap;
 use crate::diagram::palette::ColorRole;

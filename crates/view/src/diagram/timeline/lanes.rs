@@ -1,14 +1,14 @@
 //! The vertical layout of a diagram. From top to bottom, the lanes are the lock, the clients and
 //! storage.
 
-use crate::diagram::geometry::Rect;
 use locksim_analysis::Run;
 use locksim_analysis::run::Failover;
 use locksim_model::{ClientId, ServerId, StorageCheckKind, Time};
 
 use super::handles::{Handle, handles};
 use super::headline::Headline;
-use super::{DrawOptions, Layout};
+use super::options::{DrawOptions, Layout};
+use crate::diagram::geometry::Rect;
 use crate::text::Verdict;
 
 /// A horizontal band of the diagram.
@@ -29,6 +29,11 @@ impl Lane {
     /// Returns the y coordinate of the bottom edge.
     pub fn bottom(&self) -> f64 {
         self.top + self.height
+    }
+
+    /// Returns this lane without `margin` pixels at its top and at its bottom.
+    pub(super) fn inset(&self, margin: f64) -> Lane {
+        Lane { top: self.top + margin, height: self.height - 2.0 * margin }
     }
 
     /// Returns the part of the lane between two x coordinates.
@@ -125,9 +130,13 @@ const REPLICATION_GAP: f64 = 14.0;
 /// The height of all servers together if they have no names, in pixels.
 const STRIPS_HEIGHT: f64 = 28.0;
 
-/// What a run has below its storage lane.
+/// A run's storage lane and the rows below it.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub struct Footer {
+pub struct StorageLanes {
+    /// The y coordinate of the line that separates this storage from that of the primary run, if this is the comparison's.
+    pub divider: Option<f64>,
+    /// The lane with the stored data.
+    pub data: Lane,
     /// The row with storage's highest token or version, if storage checks either.
     pub state: Option<Lane>,
     /// The labels of reads, writes and jobs.
@@ -147,12 +156,10 @@ pub struct Lanes {
     pub majority: Option<Lane>,
     /// The client lanes, starting with A.
     pub clients: Vec<Lane>,
-    /// The storage lane.
-    pub storage: Lane,
-    /// The rows below the storage lane.
-    pub footer: Footer,
-    /// The storage lane and the footer of a comparison run that differs only in its storage.
-    pub compared: Option<(Lane, Footer)>,
+    /// The storage of the primary run.
+    pub storage: StorageLanes,
+    /// The storage of a comparison run that differs only in that.
+    pub compared: Option<StorageLanes>,
     /// The y coordinate of the axis line.
     pub axis_y: f64,
     /// The total diagram height.
@@ -172,13 +179,14 @@ impl Stack {
         lane
     }
 
-    fn push_footer(
+    fn push_storage(
         &mut self,
         run: &Run,
         verdict: Option<&Verdict>,
         sizes: Sizes,
         options: &DrawOptions,
-    ) -> Footer {
+    ) -> StorageLanes {
+        let data = self.push(sizes.gap, sizes.storage);
         let has_state = run.initial_storage_state().is_some() && options.protects.is_none();
         let state = has_state.then(|| self.push(ROW_GAP, sizes.row));
         let labels = self.push(0.0, sizes.labels);
@@ -189,7 +197,7 @@ impl Stack {
         if can_fence && !has_state && verdict.is_none() {
             self.push(ROW_GAP, sizes.row);
         }
-        Footer { state, labels, headline }
+        StorageLanes { divider: None, data, state, labels, headline }
     }
 }
 
@@ -219,15 +227,17 @@ impl Lanes {
             .multi_server_count()
             .map(|_| Lane { top: lock.bottom() - sizes.row, height: sizes.row });
         let clients = run.first_attempts.iter().map(|_| stack.push(sizes.gap, sizes.bar)).collect();
-        let storage = stack.push(sizes.gap, sizes.storage);
-        let footer = stack.push_footer(run, options.headline, sizes, options);
+        let storage = stack.push_storage(run, options.headline, sizes, options);
         let compared = options.compared.map(|other| {
-            let storage = stack.push(sizes.gap + 6.0, sizes.storage);
-            (storage, stack.push_footer(&other.run, Some(&other.verdict), sizes, options))
+            let divider = Some(stack.push(4.0, 2.0).top);
+            StorageLanes {
+                divider,
+                ..stack.push_storage(&other.run, Some(&other.verdict), sizes, options)
+            }
         });
         let axis_y = stack.y + sizes.flag;
         let height = axis_y + sizes.axis;
-        Lanes { sizes, lock, majority, clients, storage, footer, compared, axis_y, height }
+        Lanes { sizes, lock, majority, clients, storage, compared, axis_y, height }
     }
 
     /// Returns the layout's dimensions. Client lanes shrink to make room for more clients or for
@@ -260,15 +270,15 @@ impl Lanes {
 
     /// Returns the bottom edge of the last storage lane.
     pub fn bottom(&self) -> f64 {
-        self.compared.map_or(self.storage, |(storage, _)| storage).bottom()
+        self.compared.unwrap_or(self.storage).data.bottom()
     }
 
     /// Returns all lanes and the rows below storage, from top to bottom.
     pub fn all(&self) -> Vec<Lane> {
         let mut all = [&[self.lock], self.clients.as_slice()].concat();
-        for (storage, footer) in [(self.storage, self.footer)].into_iter().chain(self.compared) {
-            all.push(storage);
-            all.extend(footer.state);
+        for storage in [self.storage].into_iter().chain(self.compared) {
+            all.push(storage.data);
+            all.extend(storage.state);
         }
         all
     }

@@ -4,9 +4,8 @@ use locksim_analysis::Run;
 use locksim_model::event::Node;
 use locksim_model::{Event, EventKind};
 
-use super::drawing::Viewport;
+use super::frame::Frame;
 use super::lanes::Lanes;
-use super::{DiagramBuilder, Layer};
 use crate::diagram::collision::{FreeSpace, ObstacleKind};
 use crate::diagram::geometry::{Point, Rect, Within as _};
 use crate::diagram::palette::ColorRole;
@@ -40,20 +39,18 @@ impl StepMarker {
     pub(super) fn at(
         earlier: &[StepMarker],
         event: &Event,
-        run: &Run,
-        lanes: &Lanes,
-        view: Viewport,
+        frame: &Frame,
         space: &FreeSpace,
     ) -> StepMarker {
-        let event_x = view.x(event.at);
-        let anchors = anchors(event, run, lanes, event_x);
+        let event_x = frame.x(event.at);
+        let anchors = anchors(event, frame.run, frame.lanes, event_x);
         let square = |center: Point| {
-            let x = center.x.within(view.left + HALF_SIDE, view.right - HALF_SIDE);
+            let x = center.x.within(frame.left + HALF_SIDE, frame.right - HALF_SIDE);
             Rect::around(Point::new(x, center.y.max(HALF_SIDE)), HALF_SIDE, HALF_SIDE)
         };
         let (mut area, mut lowest_cost) = (square(anchors[0]), f64::INFINITY);
         let mut distance = 0.0;
-        while distance < lowest_cost.min(view.right - view.left) {
+        while distance < lowest_cost.min(frame.right - frame.left) {
             for (detours, anchor) in (0..).zip(anchors) {
                 for candidate in [distance, -distance].map(|dx| square(anchor.offset(dx, 0.0))) {
                     let is_free = |kind| space.is_free(candidate.inflated(1.0), kind);
@@ -117,8 +114,8 @@ fn anchors(event: &Event, run: &Run, lanes: &Lanes, x: f64) -> [Point; 3] {
             (x, [lane.top - 5.0, lane.bottom() + 5.0, lane.middle()])
         }
         (Node::Storage, _) => {
-            let y = lanes.storage.top - HALF_SIDE - 2.0;
-            let inside = Point::new(after, lanes.storage.bottom() - HALF_SIDE - 1.0);
+            let y = lanes.storage.data.top - HALF_SIDE - 2.0;
+            let inside = Point::new(after, lanes.storage.data.bottom() - HALF_SIDE - 1.0);
             return [Point::new(after, y), Point::new(before - 3.0, y), inside];
         }
         (Node::Server(_), EventKind::LeaderLost | EventKind::ReplicaPromoted { .. }) => {
@@ -140,23 +137,4 @@ fn anchors(event: &Event, run: &Run, lanes: &Lanes, x: f64) -> [Point; 3] {
         (Node::Server(_), _) => (x, around_lock),
     };
     rows.map(|y| Point::new(x, y))
-}
-
-impl DiagramBuilder<'_> {
-    /// Reserves the space of every step's marker, and draws those that playback has reached.
-    pub fn place_markers(&mut self) {
-        let (run, options) = (self.run, self.options);
-        let mut placed = Vec::new();
-        for event in options.steps.iter().filter_map(|step| run.trace.events.get(step.event)) {
-            let marker =
-                StepMarker::at(&placed, event, run, &self.lanes, self.viewport(), &self.space);
-            self.space.reserve(marker.area, ObstacleKind::Solid);
-            placed.push(marker);
-            if self.has_reached(event.at) {
-                let shapes = marker.shapes(options.highlighted_step == Some(marker.number));
-                self.layers[Layer::Top as usize].extend(shapes);
-                self.markers.push(marker);
-            }
-        }
-    }
 }

@@ -4,146 +4,40 @@
 //! A diagram is a list of [`Shape`]s computed purely from a [`Run`] and the drawing options. During
 //! playback it shows the state at one [`Playhead`]: later events are hidden, and a message may be
 //! in flight.
+//!
+//! ```text
+//! run, options ──▶ lanes, axis ──▶ parts: fn(&Frame) -> Drawing ──▶ placement ──▶ shapes
+//! ```
 
-mod answer_mask;
-mod builder;
-mod client_view;
-mod clients;
-mod comparison;
 mod drawing;
-mod effects;
-mod failover;
+mod frame;
 mod handles;
 mod headline;
-mod jobs;
-mod lane_names;
+mod icons;
+mod label;
 mod lanes;
-mod leader;
-mod lock;
-mod loss_flag;
 mod markers;
+mod options;
+mod parts;
 mod placement;
-mod progress;
-mod reads;
-mod replication;
-mod servers;
-mod speech;
-mod state_row;
-mod storage;
-mod time;
-mod writes;
 
-pub use comparison::ComparedRun;
-pub(crate) use comparison::has_same_client_behavior;
+use drawing::Drawing;
+use frame::Frame;
 pub use handles::{Handle, HandleKind, HandlePosition, handles};
-pub use lanes::{Footer, Lane, Lanes};
+pub use lanes::{Lane, Lanes, StorageLanes};
 use locksim_analysis::Run;
-use locksim_analysis::run::{Interval, ServiceFault};
-use locksim_model::{Duration, Time};
 pub use markers::StepMarker;
-use placement::Label;
-use writes::OptionalArrow;
+pub use options::{ComparedRun, DrawOptions, Layout};
+use placement::{PlacedDrawing, place};
 
 use super::axis::TimeAxis;
-use super::collision::FreeSpace;
-use super::shape::Shape;
+use super::geometry::Point;
+use super::palette::ColorRole;
+use super::shape::{Shape, Stroke};
 use super::story::Playhead;
-use crate::Resource;
-use crate::text::{Verdict, VerdictStep};
 
-/// A diagram layout, chosen by placement and available width.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum Layout {
-    /// The full page on a wide screen.
-    Wide,
-    /// The full page on a phone.
-    Phone,
-    /// An embedded figure on a wide screen.
-    Embedded,
-    /// An embedded figure on a phone.
-    EmbeddedPhone,
-    /// A compact diagram next to body text.
-    Sidebar,
-}
-
-impl Layout {
-    /// The minimum width of the wide layouts, in pixels.
-    pub const WIDE_MIN_WIDTH: f64 = 600.0;
-
-    /// Returns the full-page layout for a width.
-    pub(crate) fn for_page(width: f64) -> Layout {
-        if width < Layout::WIDE_MIN_WIDTH { Layout::Phone } else { Layout::Wide }
-    }
-
-    fn is_wide(self) -> bool {
-        matches!(self, Layout::Wide | Layout::Embedded)
-    }
-
-    /// Returns the embedded layout for a width.
-    pub fn for_embed(width: f64) -> Layout {
-        if width < Layout::WIDE_MIN_WIDTH { Layout::EmbeddedPhone } else { Layout::Embedded }
-    }
-}
-
-/// Options for drawing a run.
-#[derive(Clone, PartialEq, Debug)]
-pub struct DrawOptions<'a> {
-    /// The diagram width, in pixels.
-    pub width: f64,
-    /// The layout.
-    pub layout: Layout,
-    /// The comparison run, if any.
-    pub compared: Option<&'a ComparedRun>,
-    /// The verdict whose title stands below the storage lane, to tell two compared runs apart.
-    pub headline: Option<&'a Verdict>,
-    /// The steps of the explanation that get a numbered marker.
-    pub steps: &'a [VerdictStep],
-    /// The number of the step whose marker is highlighted, starting at 1.
-    pub highlighted_step: Option<usize>,
-    /// The time at which the two runs first differ.
-    pub diverges_at: Option<Time>,
-    /// Whether this is the upper of two stacked diagrams. Only the lower diagram shows the time
-    /// axis.
-    pub is_upper_diagram: bool,
-    /// A fixed time axis, or `None` to fit an axis to the run.
-    pub axis: Option<&'a TimeAxis>,
-    /// The playback position, or `None` to show the whole run.
-    pub playhead: Option<&'a Playhead>,
-    /// The durations that the user may drag, and which therefore get a handle.
-    pub handles: &'a [HandleKind],
-    /// Whether to say that the fault's handle can be dragged.
-    pub has_drag_hint: bool,
-    /// The handle being dragged and the duration that it represents.
-    pub drag: Option<(Handle, Duration)>,
-    /// The time ranges in which the end of the fault leads to a lost update.
-    pub loss_intervals: &'a [Interval],
-    /// The resource that the lock protects, which the bottom lane shows. If `None`, the lane shows
-    /// the workload's file or emails.
-    pub protects: Option<Resource>,
-}
-
-impl DrawOptions<'_> {
-    /// Returns options that show the whole run without drag handles.
-    pub fn new(width: f64, layout: Layout) -> DrawOptions<'static> {
-        DrawOptions {
-            width,
-            layout,
-            compared: None,
-            headline: None,
-            steps: &[],
-            highlighted_step: None,
-            has_drag_hint: false,
-            diverges_at: None,
-            is_upper_diagram: false,
-            axis: None,
-            playhead: None,
-            handles: &[],
-            drag: None,
-            loss_intervals: &[],
-            protects: None,
-        }
-    }
-}
+/// The gap between two stacked diagrams, in pixels.
+const GAP: f64 = 12.0;
 
 /// A fully laid out diagram.
 #[derive(Clone, PartialEq, Debug)]
@@ -186,129 +80,84 @@ pub(crate) fn draw_still(run: &Run, options: &DrawOptions) -> Diagram {
 /// The parts of a diagram that only playback, a quiz or a drag shows.
 #[derive(Clone, Copy)]
 struct Overlays {
-    /// Draws the parts that compete with labels for space.
-    before_labels: fn(&mut DiagramBuilder),
-    /// Draws the parts on the time axis.
-    after_axis: fn(&mut DiagramBuilder),
+    in_lanes: fn(&Frame) -> Drawing,
+    on_axis: fn(&Frame) -> Drawing,
 }
 
 impl Overlays {
-    const NONE: Overlays = Overlays { before_labels: |_| {}, after_axis: |_| {} };
-    const ALL: Overlays = Overlays {
-        before_labels: |builder| {
-            builder.draw_answer_mask();
-            builder.draw_speech_bubbles();
-        },
-        after_axis: |builder| {
-            builder.draw_loss_flags();
-            builder.draw_playhead();
-        },
-    };
+    const NONE: Overlays =
+        Overlays { in_lanes: |_| Drawing::default(), on_axis: |_| Drawing::default() };
+    const ALL: Overlays =
+        Overlays { in_lanes: parts::lane_overlays, on_axis: parts::axis_overlays };
 }
 
 fn draw_with(run: &Run, options: &DrawOptions, overlays: Overlays) -> Diagram {
     match options.compared.filter(|other| !has_same_client_behavior(run, &other.run)) {
-        Some(other) => comparison::draw_stacked_runs(run, other, options, overlays),
+        Some(other) => draw_stacked_runs(run, other, options, overlays),
         None => draw_single_run(run, options, overlays),
     }
 }
 
 fn draw_single_run(run: &Run, options: &DrawOptions, overlays: Overlays) -> Diagram {
-    let mut builder = DiagramBuilder::new(run, options);
-    if options.protects.is_none() {
-        builder.draw_writes();
-        builder.draw_reads();
-    }
-    builder.draw_lane_names();
-    builder.draw_lock();
-    builder.draw_downtime();
-    builder.draw_overlap();
-    builder.draw_clients();
-    if run.is_client_view {
-        builder.draw_hidden_lanes();
-    } else {
-        builder.draw_storage();
-    }
-    builder.draw_footer(options.headline);
-    builder.draw_compared_storage();
-    builder.draw_axis_breaks();
-    builder.draw_divergence();
-    (overlays.before_labels)(&mut builder);
-    let handle_positions = builder.draw_handles();
-    builder.place_markers();
-    // Labels fill the remaining space in priority order.
-    builder.place_labels();
-    builder.draw_axis();
-    (overlays.after_axis)(&mut builder);
-    builder.finish(handle_positions)
+    let lanes = Lanes::new(run, options);
+    let (left, right) = (lanes.sizes.gutter + 1.0, options.width - 1.0);
+    let fixed = options.axis.filter(|axis| (axis.width() - (right - left)).abs() < 0.5);
+    let axis = fixed.cloned().unwrap_or_else(|| TimeAxis::new(&[run], right - left));
+    let frame =
+        &Frame { run, options, lanes: &lanes, storage: &lanes.storage, axis: &axis, left, right };
+    let handle_positions = parts::handle_positions(frame);
+    let drawing = parts::lanes(frame)
+        + (overlays.in_lanes)(frame)
+        + parts::drag_handles(frame, &handle_positions)
+        + (parts::time_axis(frame) + (overlays.on_axis)(frame))
+            .deferred(drawing::Priority::Optional);
+    let PlacedDrawing { shapes, markers } = place(frame, drawing);
+    let (width, height) = (options.width, lanes.height);
+    Diagram { width, height, shapes, axis, axis_left: left, lanes, handle_positions, markers }
 }
 
-/// The z-order of shapes, from back to front.
-#[derive(Clone, Copy, Debug)]
-enum Layer {
-    /// Shading behind all lanes.
-    Backdrop,
-    /// Background fills and guide lines.
-    Background,
-    /// Messages between lanes.
-    Message,
-    /// Bars, which show states that last for some time.
-    Bar,
-    /// Markers for instantaneous events.
-    Marker,
-    /// Axis breaks.
-    AxisBreak,
-    /// Labels and their backgrounds.
-    Text,
-    /// Shapes that must never be covered.
-    Top,
+/// Returns whether the clients behave identically in both runs, so that only storage differs.
+pub(crate) fn has_same_client_behavior(run: &Run, other: &Run) -> bool {
+    !run.is_recurring()
+        && !other.is_recurring()
+        && run.first_attempts == other.first_attempts
+        && run.later_attempts == other.later_attempts
+        && run.tenures == other.tenures
 }
 
-/// A diagram under construction.
-struct DiagramBuilder<'a> {
-    run: &'a Run,
-    options: &'a DrawOptions<'a>,
-    lanes: Lanes,
-    axis: TimeAxis,
-    /// The x coordinate of the left end of the time axis.
-    left: f64,
-    right: f64,
-    font_size: i32,
-    space: FreeSpace,
-    requests: Vec<(Priority, PlacementRequest)>,
-    /// The line above the comparison's storage lane, set while that lane is being drawn.
-    divider_y: Option<f64>,
-    layers: [Vec<Shape>; 8],
-    markers: Vec<StepMarker>,
-}
-
-/// The order in which labels are placed, from first to last.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Priority {
-    /// Labels for violations and rejected writes.
-    Violation,
-    /// Labels for the faults that cause violations.
-    Fault,
-    /// Labels for conflicts between clients.
-    Conflict,
-    /// Labels for the lock holder and its reads.
-    Lock,
-    /// Labels for details that help to explain the run.
-    Detail,
-    /// Labels for normal operation.
-    Routine,
-    /// Labels that only repeat what the shapes already show.
-    Optional,
-}
-
-/// An element whose placement is deferred until the fixed shapes have been drawn.
-enum PlacementRequest {
-    /// A label in or next to a lane, as a list of alternatives in order of preference.
-    Label(Vec<Label>),
-    /// The icon and label for a lock service fault.
-    ServiceFault(ServiceFault),
-    /// A part of the [`Overlays`], which places itself.
-    Overlay(Box<dyn FnOnce(&mut DiagramBuilder)>),
-    /// An arrow that is omitted if it would overlap a label.
-    Arrow(OptionalArrow),
+/// Draws two stacked runs on a shared axis. Only the upper run has drag handles and markers.
+fn draw_stacked_runs(
+    run: &Run,
+    other: &ComparedRun,
+    options: &DrawOptions,
+    overlays: Overlays,
+) -> Diagram {
+    let fitted = axis(&[run, &other.run], options.width, options.layout);
+    let axis = Some(options.axis.unwrap_or(&fitted));
+    let upper = draw_single_run(
+        run,
+        &DrawOptions { compared: None, is_upper_diagram: true, axis, ..options.clone() },
+        overlays,
+    );
+    // The message in flight belongs to the upper run.
+    let lower_playhead = options.playhead.map(|playhead| Playhead {
+        message: None,
+        impact_progress: 1.0,
+        ..playhead.clone()
+    });
+    let defaults = DrawOptions::new(options.width, options.layout);
+    let (playhead, diverges_at) = (lower_playhead.as_ref(), options.diverges_at);
+    let lower = draw_single_run(
+        &other.run,
+        &DrawOptions { axis, playhead, diverges_at, headline: Some(&other.verdict), ..defaults },
+        overlays,
+    );
+    let (line, top) = (upper.height + GAP / 2.0, upper.height + GAP);
+    let line = Shape::Line {
+        points: vec![Point::new(0.0, line), Point::new(options.width, line)],
+        stroke: Stroke::new(ColorRole::Hairline, 1.0),
+    };
+    let lower_shapes = lower.shapes.iter().map(|shape| shape.translated(0.0, top));
+    let shapes = upper.shapes.into_iter().chain([line]).chain(lower_shapes).collect();
+    Diagram { height: top + lower.height, shapes, ..upper }
 }

@@ -102,7 +102,7 @@ fn find_marker_defect(
 fn find_row_defect(run: &Run, diagram: &Diagram, now: Option<Time>) -> Option<String> {
     let rows = [
         (diagram.lanes.majority, Run::majority_states as fn(&Run) -> _),
-        (diagram.lanes.footer.state, Run::storage_states),
+        (diagram.lanes.storage.state, Run::storage_states),
     ];
     rows.into_iter().find_map(|(row, states)| {
         let (row, states) = (row?, states(run));

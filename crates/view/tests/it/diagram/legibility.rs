@@ -55,7 +55,8 @@ fn fenced_read_shows_its_token_next_to_other_tokens() {
         for width in WIDTHS {
             let diagram = draw(query, width);
             // The tokens of writes are on the lane's top edge.
-            let is_on_read = |it: &&Text| it.is_centered && it.at.y > diagram.lanes.storage.top;
+            let is_on_read =
+                |it: &&Text| it.is_centered && it.at.y > diagram.lanes.storage.data.top;
             assert!(texts(&diagram, "34").iter().any(is_on_read), "{query} at {width} px");
         }
     }
@@ -95,7 +96,7 @@ const LEADER_OUTAGE: &str = "workload=leader&scenario=outage&lease=15&deadline=2
 fn leader_has_arrows_for_its_first_and_last_writes() {
     let diagram = draw(LEADER_OUTAGE, 1_080.0);
     for millis in [600, 1_760, 6_980, 11_140, 15_780] {
-        let tip = Point::new(x_at(&diagram, millis), diagram.lanes.storage.top);
+        let tip = Point::new(x_at(&diagram, millis), diagram.lanes.storage.data.top);
         let is_arrowhead = |corners: &[Point]| corners.len() == 3 && corners[0] == tip;
         assert!(client_polygons(&diagram).any(is_arrowhead), "{millis} ms");
     }
@@ -296,7 +297,7 @@ fn markers_of_menu_runs_stand_at_their_events() {
 #[test]
 fn neither_fencing_nor_dragging_moves_lane() {
     let positions =
-        |Diagram { lanes, height, .. }| (lanes.lock, lanes.clients, lanes.storage, height);
+        |Diagram { lanes, height, .. }| (lanes.lock, lanes.clients, lanes.storage.data, height);
     for run in menu_runs().filter(|run| run.params().storage == StorageCheckKind::Unchecked) {
         let params = *run.params();
         for (placement, width) in [(Placement::Page, 1_080.0), (Placement::Embedded, 336.0)] {

@@ -1,0 +1,106 @@
+//! Draws the bottom lane of the checker's diagrams, with one marker per payment or unit of work.
+
+use locksim_analysis::run::AcceptedWrite;
+use locksim_model::{ClientId, Time};
+
+use super::jobs::{duplicate_outline, job_schedule};
+use super::writes::{rejection, write_path};
+use crate::Resource;
+use crate::diagram::collision::ObstacleKind;
+use crate::diagram::geometry::{Point, Rect, Within as _};
+use crate::diagram::palette::{ColorRole, Shade};
+use crate::diagram::shape::{Stroke, Style, Text};
+use crate::diagram::timeline::drawing::{
+    Drawing, Layer, Priority, arrow, corridor, label, line, request, round_rect, solid, text,
+};
+use crate::diagram::timeline::frame::Frame;
+use crate::diagram::timeline::label::Label;
+use crate::text::labels;
+
+/// Half the width and half the height of a marker, in pixels.
+const MARKER_HALF_SIZE: (f64, f64) = (15.0, 9.0);
+
+/// Returns whether a write repeats work that was already done, because its client did not know
+/// about the earlier write.
+fn is_repeat(accepted: &AcceptedWrite) -> bool {
+    accepted.is_duplicate || !accepted.overwritten.is_empty()
+}
+
+pub fn effects(frame: &Frame, resource: Resource) -> Drawing {
+    let run = frame.run;
+    let mut drawing = job_schedule(frame);
+    // The repeated write comes first, so that other markers cannot take its space.
+    if let Some(accepted) = run.accepted_writes.iter().find(|accepted| is_repeat(accepted)) {
+        let twice =
+            Label::violation(frame, labels::duplicate_effect(resource), frame.x(accepted.at));
+        drawing += effect(frame, accepted, resource)
+            + label(Priority::Violation, twice.since(accepted.at).max_offset(60.0));
+    }
+    for client in run.setup().client_ids() {
+        let own = run
+            .accepted_writes
+            .iter()
+            .filter(|effect| effect.write.client == client && !is_repeat(effect));
+        for accepted in
+            frame.thin_out(own, MARKER_HALF_SIZE.0 * 3.0, |effect| (effect.at, effect.at))
+        {
+            drawing += effect(frame, accepted, resource);
+        }
+    }
+    if let Some(rejected) = run.rejected_writes.first() {
+        drawing +=
+            effect_request(frame, rejected.write.client, rejected.write.sent_at, rejected.at);
+        drawing += rejection(frame, rejected);
+    }
+    drawing
+}
+
+fn effect_request(frame: &Frame, client: ClientId, sent: Time, arrived: Time) -> Drawing {
+    let [from, to] = write_path(frame, client, sent, arrived);
+    let to = to.offset(0.0, 2.0);
+    corridor(from, to) + arrow(from, to, Stroke::of_client(client, 1.5))
+}
+
+/// Requests a place for a write's marker, which moves sideways if it would overlap another.
+fn effect(frame: &Frame, accepted: &AcceptedWrite, resource: Resource) -> Drawing {
+    let (half_width, half_height) = MARKER_HALF_SIZE;
+    let range = frame.left + half_width..frame.right - half_width;
+    let preferred = frame.x(accepted.at).within(range.start, range.end - 4.0);
+    let mut candidates = Vec::new();
+    for offset in [0.0, -2.5, 2.5] {
+        let center = Point::new(preferred + offset * half_width, frame.storage.data.middle());
+        if range.contains(&center.x) {
+            let area = Rect::around(center, half_width, half_height);
+            candidates.push(
+                effect_marker(frame, accepted, resource, area).if_free(area, ObstacleKind::Solid),
+            );
+        }
+    }
+    request(Priority::Immediate, candidates)
+}
+
+fn effect_marker(
+    frame: &Frame,
+    accepted: &AcceptedWrite,
+    resource: Resource,
+    area: Rect,
+) -> Drawing {
+    let (write, center) = (&accepted.write, area.center());
+    let color = ColorRole::Client(write.client, Shade::Text);
+    let symbol = match resource {
+        Resource::Effect => {
+            let invoice = labels::invoice(write, frame.run.workload());
+            text(Layer::Text, Text::centered(&invoice, center, 12, color))
+        }
+        Resource::Data | Resource::Work => {
+            let mark =
+                [center.offset(-5.0, 0.0), center.offset(-1.5, 4.0), center.offset(5.0, -4.0)];
+            line(Layer::Text, &mark, Stroke::new(color, 2.0))
+        }
+    };
+    effect_request(frame, write.client, write.sent_at, accepted.at)
+        + solid(area)
+        + is_repeat(accepted).then(|| duplicate_outline(area.inflated(4.0)))
+        + round_rect(Layer::Text, area, 3.0, Style::holder(write.client))
+        + symbol
+}

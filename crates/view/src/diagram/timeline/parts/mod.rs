@@ -1,0 +1,135 @@
+//! The parts of a diagram. Each is a function from a [`Frame`] to a [`Drawing`].
+
+mod answer_mask;
+mod client_events;
+mod client_view;
+mod clients;
+mod drag;
+mod effects;
+mod failover;
+mod file;
+mod jobs;
+mod lane_names;
+mod leader;
+mod lock;
+mod playhead;
+mod progress;
+mod reads;
+mod replication;
+mod servers;
+mod service_faults;
+mod speech;
+mod state_row;
+mod time;
+mod writes;
+
+use locksim_model::WorkloadKind;
+
+use self::answer_mask::answer_mask;
+use self::client_view::hidden_lanes;
+use self::clients::clients;
+use self::drag::loss_flags;
+use self::effects::effects;
+use self::failover::failover_lanes;
+use self::file::file;
+use self::jobs::inbox;
+use self::lane_names::{lane_names, storage_name};
+use self::leader::terms;
+use self::lock::{grants, lock_delays, single_server};
+use self::playhead::playhead;
+use self::progress::{downtime, overlaps};
+use self::reads::reads;
+use self::servers::servers;
+use self::service_faults::service_faults;
+use self::speech::speech_bubbles;
+use self::state_row::state_row;
+use self::time::axis_breaks;
+use self::writes::writes;
+use super::drawing::{Drawing, Layer, horizontal, shape, vertical};
+use super::frame::Frame;
+use super::headline::Headline;
+use crate::diagram::palette::ColorRole;
+use crate::diagram::shape::Stroke;
+use crate::text::Verdict;
+
+pub use self::drag::{drag_handles, handle_positions};
+pub use self::time::time_axis;
+
+/// Draws all lanes and the messages between them.
+pub fn lanes(frame: &Frame) -> Drawing {
+    let drawing = storage_requests(frame)
+        + lane_names(frame)
+        + lock_service(frame)
+        + downtime(frame)
+        + overlaps(frame)
+        + clients(frame)
+        + storage(frame, frame.options.headline)
+        + compared_storage(frame);
+    let breaks = axis_breaks(frame, &drawing);
+    drawing + breaks + divergence(frame)
+}
+
+/// Draws what playback and a quiz add to the lanes.
+pub fn lane_overlays(frame: &Frame) -> Drawing {
+    Drawing::from(answer_mask(frame)) + speech_bubbles(frame)
+}
+
+/// Draws what playback and a drag add to the axis.
+pub fn axis_overlays(frame: &Frame) -> Drawing {
+    loss_flags(frame) + playhead(frame)
+}
+
+fn lock_service(frame: &Frame) -> Drawing {
+    let holders = match (frame.lanes.majority, frame.run.failover()) {
+        (Some(majority), _) => servers(frame, majority),
+        (None, Some(failover)) => failover_lanes(frame, &failover),
+        (None, None) => single_server(frame),
+    };
+    grants(frame) + holders + lock_delays(frame) + service_faults(frame)
+}
+
+fn storage_requests(frame: &Frame) -> Drawing {
+    frame.options.protects.is_none().then(|| writes(frame) + reads(frame)).into()
+}
+
+/// Draws the stored data, storage's state and, unless playback would give it away, the title of `verdict`.
+fn storage(frame: &Frame, verdict: Option<&Verdict>) -> Drawing {
+    let Frame { run, options, storage, .. } = frame;
+    let mut drawing = match (options.protects, run.workload()) {
+        _ if run.is_client_view => hidden_lanes(frame),
+        (Some(resource), _) => effects(frame, resource),
+        (None, WorkloadKind::Update) => file(frame),
+        (None, WorkloadKind::Cron) => inbox(frame),
+        (None, WorkloadKind::Leader) => terms(frame),
+    };
+    drawing += storage.state.map(|row| state_row(frame, &run.storage_states(), row));
+    if let Some(verdict) = verdict.filter(|_| frame.now().is_none()) {
+        let headline = Headline::new(verdict, options.width, options.layout);
+        for line in headline.shapes(storage.headline.between(frame.left, frame.right)) {
+            drawing += shape(Layer::Text, line);
+        }
+    }
+    drawing
+}
+
+/// Draws a second storage lane that shows how the comparison run handles the same writes.
+fn compared_storage(frame: &Frame) -> Option<Drawing> {
+    let (other, lanes) = frame.options.compared.zip(frame.lanes.compared.as_ref())?;
+    let frame = &Frame { run: &other.run, storage: lanes, ..*frame };
+    let stroke = Stroke::new(ColorRole::Border, 1.0);
+    let divider = horizontal(Layer::Background, 0.0, frame.right, lanes.divider?, stroke);
+    Some(
+        divider
+            + storage_requests(frame)
+            + storage_name(frame)
+            + storage(frame, Some(&other.verdict)),
+    )
+}
+
+/// Draws a dashed line where two compared runs first differ.
+fn divergence(frame: &Frame) -> Option<Drawing> {
+    let at = frame.options.diverges_at?;
+    let (top, bottom) = (frame.lanes.sizes.top - 4.0, frame.lanes.bottom() + 6.0);
+    let stroke = Stroke::new(ColorRole::Muted, 1.5).dashed(5.0, 4.0);
+    Some(vertical(Layer::Background, frame.x(at), top, bottom, stroke).since(frame, at))
+}

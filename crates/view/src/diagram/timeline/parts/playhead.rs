@@ -1,0 +1,44 @@
+//! Draws the current time of playback, and the message that is in flight then.
+
+use crate::diagram::geometry::Point;
+use crate::diagram::palette::ColorRole;
+use crate::diagram::shape::{Stroke, Style};
+use crate::diagram::timeline::drawing::{Drawing, Layer, polygon, vertical};
+use crate::diagram::timeline::frame::Frame;
+use crate::diagram::timeline::icons;
+
+pub fn playhead(frame: &Frame) -> Option<Drawing> {
+    let x = frame.x(frame.now()?);
+    let mut drawing = Drawing::default();
+    for lane in frame.lanes.all() {
+        let stroke = Stroke::new(ColorRole::Muted, 1.5);
+        drawing += vertical(Layer::Marker, x, lane.top - 2.0, lane.bottom() + 2.0, stroke);
+    }
+    if frame.lanes.sizes.axis > 0.0 {
+        let tip = Point::new(x, frame.lanes.axis_y);
+        let corners = [tip, tip.offset(-5.0, 8.0), tip.offset(5.0, 8.0)];
+        drawing += polygon(Layer::Top, &corners, Style::fill(ColorRole::Foreground));
+    }
+    Some(drawing + message_in_flight(frame))
+}
+
+/// Draws a message as a token with a trail back to its origin.
+fn message_in_flight(frame: &Frame) -> Option<Drawing> {
+    let (message, progress) = frame.options.playhead?.message.as_ref()?;
+    let client = frame.lanes.client(message.client);
+    let (from, to) = if message.is_grant {
+        (frame.lanes.lock.bottom(), client.top)
+    } else {
+        (client.bottom(), frame.storage.data.top)
+    };
+    let radius =
+        if frame.lanes.sizes.token_radius > 0.0 { frame.lanes.sizes.token_radius } else { 6.0 }
+            + 3.0;
+    let x = frame.playhead_x().max(frame.left + radius);
+    let y = from + (to - from) * progress;
+    let content = if frame.lanes.sizes.token_radius > 0.0 { &message.label } else { "" };
+    Some(
+        vertical(Layer::Top, x, from, y, Stroke::of_client(message.client, 2.0))
+            + icons::token(message.client, Point::new(x, y), radius, content, true),
+    )
+}
