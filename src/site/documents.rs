@@ -5,8 +5,8 @@ use std::{fs, io};
 
 use locksim_params::ThemeChoice;
 use locksim_view::course::{LessonPosition, LessonQuery, TAKEAWAYS};
-use locksim_view::diagram::embed::Host;
 use locksim_view::diagram::{Placement, Scene};
+use locksim_view::embed::Host;
 
 use super::guide::example_snippet;
 use super::reference::{aliases_table, attributes_table, events_table, grouped_keys_markdown};

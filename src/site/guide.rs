@@ -2,7 +2,7 @@
 
 use askama::Template;
 use locksim_params::{Query, QuizSubject};
-use locksim_view::diagram::embed::{EmbedOptions, Host, snippet};
+use locksim_view::embed::{EmbedOptions, Host, snippet};
 
 /// A placeholder for the URL where the site is hosted.
 const EXAMPLE_SITE_URL: &str = "https://your.host/locks/";

@@ -7,8 +7,8 @@ use leptos::prelude::*;
 use locksim_analysis::table::cells;
 use locksim_model::StorageCheckKind;
 use locksim_params::{Controls, Keyword, Params, Quiz, QuizSubject, ResolvedQuery};
-use locksim_view::diagram::embed::figure_height;
 use locksim_view::diagram::{HandleKind, Placement, Scene, svg};
+use locksim_view::embed::figure_height;
 
 use crate::app::Figure;
 

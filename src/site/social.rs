@@ -1,10 +1,10 @@
 //! Generates the PNG image for link previews on social media, where SVG is not supported.
 
 use locksim_params::Resolved;
-use locksim_view::diagram::export::rasterize;
 use locksim_view::diagram::{
     ColorRole, Diagram, Point, Rect, Scene, Shape, Style, Text, Theme, svg_file,
 };
+use locksim_view::export::rasterize;
 use resvg::tiny_skia::Pixmap;
 
 /// The size of a link preview, in pixels.

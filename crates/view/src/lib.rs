@@ -4,11 +4,15 @@
 //! | module | content |
 //! | --- | --- |
 //! | [`text`] | the summary sentence, step log, captions, labels and verdict |
-//! | [`diagram`] | the timeline's layout, animation and painting; the failure map; exports and embed snippets |
+//! | [`diagram`] | the timeline's layout, animation and painting; the failure map |
+//! | [`embed`] | the snippets that put a figure into another page |
+//! | [`export`] | a run as a file: GIF, text or JSON |
 //! | [`course`] | the lesson's chapters, the exercises and their grading |
 
 pub mod course;
 pub mod diagram;
+pub mod embed;
+pub mod export;
 mod resource;
 pub mod text;
 

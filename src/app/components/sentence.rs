@@ -6,7 +6,7 @@ use locksim_model::{ServiceKind, StorageCheckKind, WorkloadKind};
 use locksim_params::presets::UserChoice;
 use locksim_params::{Key, Keyword, Resolved, Scenario, schema};
 use locksim_view::diagram::Placement;
-use locksim_view::diagram::embed::inline_settings;
+use locksim_view::embed::inline_settings;
 use locksim_view::text::{
     describe_non_defaults_beside_code, describe_options_except, describe_storage_check,
     duration_preposition, duration_suffix, fencing_note, granted_lease_suffix,

@@ -4,7 +4,7 @@
 use leptos::prelude::*;
 use locksim_model::Time;
 use locksim_params::{Query, ViewOptions};
-use locksim_view::diagram::embed::merge_queries;
+use locksim_view::embed::merge_queries;
 use wasm_bindgen::JsCast as _;
 use web_sys::CustomEvent;
 

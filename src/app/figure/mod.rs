@@ -7,7 +7,7 @@ use locksim_analysis::quiz::QuizQuestion;
 use locksim_model::Time;
 use locksim_params::{Keyword, Query, ViewOptions};
 use locksim_view::diagram::Placement;
-use locksim_view::diagram::embed::inline_settings;
+use locksim_view::embed::inline_settings;
 use serde_json::json;
 
 use crate::app::browser;

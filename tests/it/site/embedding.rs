@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use lock_simulator::site::{ATTRIBUTES, EVENTS, guide};
 use locksim_params::KEYS;
 use locksim_params::schema::COMPARE;
-use locksim_view::diagram::embed::figure_height;
+use locksim_view::embed::figure_height;
 
 const REFERENCE: [&str; 2] =
     [include_str!("../../../docs/links.md"), include_str!("../../../docs/embedding.md")];

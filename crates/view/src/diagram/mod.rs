@@ -1,4 +1,4 @@
-//! Diagrams of a run: layout, animation timing, rendering and export.
+//! Diagrams of a run: layout, animation timing and rendering.
 //!
 //! [`draw`] turns a run into a list of shapes, and [`paint()`] renders them with any plotters
 //! backend. A [`Story`] animates the diagram. A [`Scene`] holds everything the page shows about a
@@ -6,8 +6,6 @@
 
 mod axis;
 mod collision;
-pub mod embed;
-pub mod export;
 mod geometry;
 pub mod map;
 mod metrics;

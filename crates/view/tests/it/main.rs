@@ -2,5 +2,7 @@
 
 mod course;
 mod diagram;
+mod embedding;
+mod exports;
 mod support;
 mod text;

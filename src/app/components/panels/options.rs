@@ -4,7 +4,7 @@ use leptos::either::{Either, EitherOf3};
 use leptos::prelude::*;
 use locksim_params::{Key, ValueKind, changed_options, options, schema};
 use locksim_view::diagram::Placement;
-use locksim_view::diagram::embed::inline_settings;
+use locksim_view::embed::inline_settings;
 use locksim_view::text::{renewal_description, service_name, settings};
 
 use crate::app::components::field::{NumberField, set_key};

@@ -9,8 +9,9 @@ use leptos::prelude::*;
 use leptos::task::spawn_local;
 use locksim_model::{Duration, Time};
 use locksim_params::{Query, ResolvedQuery, ViewOptions};
-use locksim_view::diagram::embed::{EmbedOptions, Host};
-use locksim_view::diagram::{self, Placement, Scene, Theme, export};
+use locksim_view::diagram::{self, Placement, Scene, Theme};
+use locksim_view::embed::{EmbedOptions, Host};
+use locksim_view::export;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::Blob;
 

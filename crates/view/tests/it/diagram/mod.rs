@@ -1,7 +1,5 @@
-//! Tests of the timeline diagram, its exports and its embed snippets.
+//! Tests of the timeline diagram and the failure map.
 
-mod embedding;
-mod exports;
 mod layout;
 mod legibility;
 mod map;

@@ -11,7 +11,8 @@ use locksim_test_support::{
     SimulatedRun, any_setups, find_overlap, has_event, no_lock_is_lost, query_string, run,
     run_query, sample, spans_of, sweep,
 };
-use locksim_view::diagram::{Scene, export};
+use locksim_view::diagram::Scene;
+use locksim_view::export;
 use locksim_view::text::{log_text, run_summary};
 
 use crate::support::{Analyze as _, verdict_of, verdict_text};

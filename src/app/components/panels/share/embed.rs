@@ -4,11 +4,11 @@ use leptos::prelude::*;
 use leptos::task::spawn_local;
 use locksim_analysis::Run;
 use locksim_params::{Keyword, Query, QuizSubject, ResolvedQuery, ThemeChoice};
-use locksim_view::diagram::embed::{
+use locksim_view::embed::{
     EditScope, EmbedOptions, Host, figure_height, figure_url, single_file, site_url, snippet,
     support_file,
 };
-use locksim_view::diagram::export::file_name;
+use locksim_view::export::file_name;
 use locksim_view::text::run_summary;
 use wasm_bindgen::JsCast as _;
 use wasm_bindgen_futures::JsFuture;

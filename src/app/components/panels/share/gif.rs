@@ -3,8 +3,8 @@
 use gloo_timers::future::TimeoutFuture;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-use locksim_view::diagram::export::{Gif, file_name};
 use locksim_view::diagram::{Scene, animation_frames};
+use locksim_view::export::{Gif, file_name};
 use web_sys::Blob;
 
 use crate::app::browser::download::{EXPORT_FAILED_TEXT, blob, download, rasterize};

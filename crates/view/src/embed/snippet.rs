@@ -8,10 +8,10 @@ use super::escape;
 use super::host::Host;
 use super::options::{EmbedOptions, inline_settings};
 use crate::diagram;
-use crate::diagram::export;
 use crate::diagram::map::{client_code, storage_code};
 use crate::diagram::palette::Theme;
-use crate::diagram::scene::{Placement, Scene};
+use crate::diagram::{Placement, Scene};
+use crate::export;
 use crate::text::{describe_non_defaults, granted_lease_suffix, scenario_suffix};
 
 /// The directory of the files that other sites load to embed a figure, relative to the site URL.

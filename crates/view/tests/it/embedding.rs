@@ -1,7 +1,7 @@
 //! Tests of the snippets that embed a figure in another page.
 
 use locksim_params::{Query, QuizSubject, ThemeChoice};
-use locksim_view::diagram::embed::{
+use locksim_view::embed::{
     EditScope, EmbedOptions, Host, figure_height, figure_url, single_file, snippet, support_file,
 };
 
@@ -61,7 +61,7 @@ fn single_file_contains_query_escaped_title_and_diagram() {
     let options =
         EmbedOptions { title: "</title><script>@query@".into(), ..EmbedOptions::new(Host::Html) };
     let export = |shell| single_file(shell, SITE, &run("pause=3"), &options);
-    let html = export(include_str!("../../../../../assets/v1/index.html"))
+    let html = export(include_str!("../../../../assets/v1/index.html"))
         .expect("the shell should have the placeholders");
     assert!(html.contains("<title>&#60;/title&#62;&#60;script&#62;&#64;query&#64;</title>"));
     assert!(html.contains("<meta name=\"run\" content=\"pause=3\">") && html.contains("<svg "));
