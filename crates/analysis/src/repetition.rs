@@ -10,8 +10,9 @@ use locksim_model::{ClientId, Event, EventKind, Trace};
 /// with only the previous period is not enough, because long jobs produce alternating patterns.
 const COMPARED_PERIODS: usize = 3;
 
-/// With jitter, no two job periods need be alike. After this many have been described, a period is
-/// described only if it has a new kind of event or a new number of accepted writes.
+/// With jitter or drifting timers, no two job periods need be alike. After this many have been
+/// described, a period is described only if it has a new kind of event or a new number of accepted
+/// writes.
 const IRREGULAR_PERIODS: usize = 5;
 
 /// A sequence of events that repeats earlier events.
@@ -143,8 +144,7 @@ impl RepetitionIndex {
             let matched = matched.map(|(number, _)| *number);
             let writes = period.iter().filter(is_write).count();
             let is_described = |kind| distinct.iter().any(|(_, other)| other.0.contains(kind));
-            let is_variation = !trace.setup.jitter.is_zero()
-                && distinct.len() >= IRREGULAR_PERIODS
+            let is_variation = distinct.len() >= IRREGULAR_PERIODS
                 && write_counts.contains(&writes)
                 && kinds.0.iter().all(is_described);
             if matched.is_some() || is_variation {
