@@ -38,7 +38,7 @@ const RESERVED: Record<string, number> = JSON.parse(
   readFileSync(new URL("../generated/figure-heights.json", import.meta.url), "utf8"),
 );
 /** The height that the snippet of a quiz reserves. */
-const QUIZ_HEIGHT = 420;
+const QUIZ_HEIGHT = 460;
 
 for (const width of [320, 360, 480, 620, 630, 700, 1080]) {
   test(`prerendered runs fit the height of their snippets at a width of ${width} px, before and after the app starts`, {

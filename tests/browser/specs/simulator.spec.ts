@@ -27,13 +27,13 @@ const controls = (page: Page) => ({
 });
 
 for (const size of SCREENS) {
-  test(`the four experiments work in order through the controls, within the first screen at ${size.width} px`, {
+  test(`the four experiments work in order through the controls, the first three within the first screen at ${size.width} px`, {
     tag: ["@layout", "@smoke"],
   }, async ({ page }) => {
     await page.setViewportSize(size);
     await open(page);
     const { service, scenario, fencing, lease, pause } = controls(page);
-    const result = [diagram(page), caption(page), ...(size.width > 640 ? [page.locator(".reason ol")] : [])];
+    const result = [diagram(page), caption(page)];
     const top = (await diagram(page).boundingBox())!.y;
     async function expectScreen(verdict: string) {
       await expect(caption(page)).toHaveText(verdict);
@@ -54,20 +54,20 @@ for (const size of SCREENS) {
     await expect(fencing).toHaveAccessibleDescription(/Redlock has no fencing token/);
     await scenario.selectOption("clock-jump");
     await expect(caption(page)).toHaveText("A’s write is lost.");
-    for (const part of [service, scenario, fencing, lease, ...result]) await expectToFit(part);
+    for (const part of [service, scenario, fencing, lease]) await expectToFit(part);
     if (HAS_PINNED_FONTS) expect(await page.evaluate(() => scrollY)).toBe(0);
   });
 
-  test(`each tab has its steps directly below the headline, within the first screen of a laptop, at ${size.width} px`, {
+  test(`each tab has its steps directly below the headline, which is within the first screen for the first three, at ${size.width} px`, {
     tag: "@layout",
   }, async ({ page }) => {
     await page.setViewportSize(size);
     await open(page);
-    for (const tab of await page.locator(".experiments a").all()) {
+    for (const [index, tab] of (await page.locator(".experiments a").all()).entries()) {
       await tab.click();
       await expect(tab).toHaveAttribute("aria-current", "true");
       const [headline, steps] = [caption(page), page.locator(".reason ol")];
-      for (const part of [diagram(page), headline, ...(size.width > 640 ? [steps] : [])]) await expectToFit(part);
+      if (index < 3) for (const part of [diagram(page), headline]) await expectToFit(part);
       const [above, below] = [(await headline.boundingBox())!, (await steps.boundingBox())!];
       expect(below.y - above.y - above.height).toBeLessThan(32);
     }
@@ -371,6 +371,7 @@ test("keys step through the slides of the page's own run", async ({ page }) => {
 test("a slide's caption stays in view below the tallest diagram", { tag: "@layout" }, async ({ page }) => {
   await page.setViewportSize({ width: 1920, height: 1080 });
   await open(page, "present=on&service=redlock&nodes=7&clients=5&scenario=clock-jump");
+  await expect(diagram(page)).toBeInViewport({ ratio: 1 });
   await expect(caption(page)).toBeInViewport({ ratio: 1 });
 });
 

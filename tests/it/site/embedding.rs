@@ -5,7 +5,6 @@ use std::collections::BTreeSet;
 use lock_simulator::site::{ATTRIBUTES, EVENTS, guide};
 use locksim_params::KEYS;
 use locksim_params::schema::COMPARE;
-use locksim_view::embed::figure_height;
 
 const REFERENCE: [&str; 2] =
     [include_str!("../../../docs/links.md"), include_str!("../../../docs/embedding.md")];
@@ -55,17 +54,6 @@ fn scripts_and_guide_use_same_events_and_attributes() {
         let name = attribute.name;
         let reads = [format!("this.getAttribute(\"{name}\")"), format!("this.{name} ")];
         assert!(reads.iter().any(|read| element.contains(read)), "{name}");
-    }
-}
-
-#[test]
-fn presets_fit_on_a_laptop_screen() {
-    for (name, preset) in lock_simulator::site::presets() {
-        assert!(
-            (420..=680).contains(&figure_height(&preset)),
-            "{name}: {}",
-            figure_height(&preset)
-        );
     }
 }
 

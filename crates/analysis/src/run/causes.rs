@@ -3,7 +3,7 @@
 use locksim_model::causes::{EndingFault, FailedMessages, ObservedFault, SentWrite};
 use locksim_model::event::{LockEndReason, MessageTopic};
 use locksim_model::fact::{AbandonReason, LeaseOrigin, MessageFate};
-use locksim_model::{ClientId, Duration, EventKind, Interval, Route, Target, Time};
+use locksim_model::{ClientId, Duration, EventKind, Interval, Route, Time};
 
 use super::Run;
 use super::types::{
@@ -12,16 +12,6 @@ use super::types::{
 
 /// The minimum time for which a renewal must stay unconfirmed to be marked as failed.
 const MIN_FAILURE_DURATION: Duration = Duration::from_millis(100);
-
-/// Why a renewal that is due does not extend the lease.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum RenewalFailure {
-    /// The service does not respond.
-    ServiceUnavailable,
-    /// The holder, whose work takes long enough to need the renewal, is paused until its lease has
-    /// expired.
-    ClientPaused,
-}
 
 impl Run {
     /// Returns the streaks of an attempt's messages on `topic` that fail, in either direction.
@@ -35,6 +25,24 @@ impl Run {
         streaks.filter(move |FailedMessages { header, .. }| {
             (header.client, header.attempt, header.topic) == wanted
         })
+    }
+
+    /// Returns the streaks of messages between a client and the whole lock service that are lost or
+    /// refused because one cannot reach the other.
+    pub fn lost_messages(&self, client: ClientId) -> impl Iterator<Item = &FailedMessages> {
+        let causes = &self.trace.causes;
+        causes.failed_messages.iter().filter(
+            move |FailedMessages { header, fate, fault, .. }| {
+                header.client == client
+                    && header.topic != MessageTopic::Notification
+                    && matches!(header.route, Route::ToService(None) | Route::FromService(None))
+                    && matches!(
+                        fate,
+                        MessageFate::Dropped | MessageFate::Unanswered | MessageFate::Refused
+                    )
+                    && causes[*fault].topic.is_none()
+            },
+        )
     }
 
     /// Returns the fault behind each streak of a client's failed messages.
@@ -64,8 +72,9 @@ impl Run {
         self.attempts().find(|attempt| attempt.includes(event)).unwrap_or(&self.first_attempts[0])
     }
 
-    /// Returns when and why a holder's renewal fails, if the holder never renews again.
-    pub fn failed_renewal(&self, client: &ClientAttempt) -> Option<(Time, RenewalFailure)> {
+    /// Returns when a renewal is due that a holder's work needs, if the holder is paused from then
+    /// until its lease has expired.
+    pub fn missed_renewal(&self, client: &ClientAttempt) -> Option<Time> {
         let setup = self.setup();
         setup.profile().lease()?;
         let confirmed_at = client.renewals.last().copied().or(client.acquired_at)?;
@@ -73,16 +82,14 @@ impl Run {
             .failed_messages(client, MessageTopic::Renewal)
             .find(|streak| streak.first >= confirmed_at)?;
         let fault = &self.trace.causes[streak.fault];
-        let cause = if streak.fate == MessageFate::Unsent {
-            let needs_renewal = setup.clients[client.id].work > setup.renewal_interval();
-            let loses_lock =
-                client.lock_lost_at.is_some_and(|at| streak.first < at && at <= fault.span.to);
-            (needs_renewal && loses_lock).then_some(RenewalFailure::ClientPaused)
-        } else {
-            (fault.fault.target == Target::Service).then_some(RenewalFailure::ServiceUnavailable)
-        };
+
+        let needs_renewal = setup.clients[client.id].work > setup.renewal_interval();
+        let loses_lock =
+            client.lock_lost_at.is_some_and(|at| streak.first < at && at <= fault.span.to);
         let until = fault.span.to.min(client.hold_ended_at).min(self.end);
-        (streak.first + MIN_FAILURE_DURATION < until).then_some((streak.first, cause?))
+        let is_missed =
+            streak.fate == MessageFate::Unsent && streak.first + MIN_FAILURE_DURATION < until;
+        (is_missed && needs_renewal && loses_lock).then_some(streak.first)
     }
 
     /// Returns whether a renewal that `client` sends during `span` reaches the service within it.

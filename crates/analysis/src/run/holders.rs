@@ -14,8 +14,6 @@ pub enum HolderActivity {
     Job(Period),
     /// The client is the leader and writes repeatedly.
     Leading,
-    /// The client works while it is partitioned from the lock service.
-    Partitioned,
     /// The client waits for the reply to a slow write.
     AwaitingReply,
     /// The client works. Contains the duration of the work if it is long enough to mention.
@@ -70,12 +68,6 @@ impl Run {
         match client.period {
             Some(period) => HolderActivity::Job(period),
             None if self.is_recurring() => HolderActivity::Leading,
-            None if client
-                .first_full_partition()
-                .is_some_and(|partition| Some(partition.span.to) > client.acquired_at) =>
-            {
-                HolderActivity::Partitioned
-            }
             None if is_slow => HolderActivity::AwaitingReply,
             None => HolderActivity::Working(client.work_duration().filter(is_long)),
         }

@@ -11,7 +11,7 @@ mod state;
 mod types;
 
 use crate::sort::CompactSort as _;
-pub use causes::RenewalFailure;
+
 pub use failover::{Failover, FailoverEffect};
 pub use holders::{HolderActivity, StaleHolderReason};
 pub use locksim_model::Interval;
@@ -242,13 +242,12 @@ impl Run {
         Some(usize::from(self.setup().servers())).filter(|&servers| servers > 1)
     }
 
-    /// Returns whether this is a multi-server lock with faults that affect individual servers.
-    pub fn has_per_server_faults(&self) -> bool {
-        let is_partitioned = self
-            .attempts()
-            .flat_map(|client| &client.partitions)
-            .any(|partition| partition.server.is_some());
-        self.multi_server_count().is_some() && (is_partitioned || !self.service_faults.is_empty())
+    /// Returns the intervals in which one partition separates a client from all lock servers.
+    pub fn partitions_from_service(&self, client: ClientId) -> impl Iterator<Item = Interval> {
+        let own = self.attempts().filter(move |attempt| attempt.id == client);
+        own.flat_map(|attempt| &attempt.partitions)
+            .filter(|partition| partition.server.is_none() || self.multi_server_count().is_none())
+            .map(|partition| partition.span)
     }
 
     /// Returns a tenure's fencing token, or `None` if storage does not check fencing tokens.
@@ -263,6 +262,7 @@ impl Run {
             write,
             sent,
             is_decisive,
+            is_rejected: false,
             is_slow: sent.is_slow(),
         };
         let accepted = self.accepted_writes.iter().map(|accepted| {
@@ -273,25 +273,33 @@ impl Run {
                 !accepted.overwritten.is_empty() || accepted.is_duplicate,
             )
         });
-        let rejected = self
-            .rejected_writes
-            .iter()
-            .map(|rejected| arrival(rejected.at, rejected.write, rejected.sent, true));
+        let rejected = self.rejected_writes.iter().map(|rejected| WriteArrival {
+            is_rejected: true,
+            ..arrival(rejected.at, rejected.write, rejected.sent, true)
+        });
         let mut all: Vec<WriteArrival> = accepted.chain(rejected).collect();
         all.compact_sort_by_key(|arrival| arrival.at);
         all
     }
 
     /// Returns the writes that the diagram shows. A leader writes too often to show every write, so
-    /// only its slow writes, the first rejected write and the last lost update are included.
+    /// only its slow writes, one write without the lock, the first rejected write, and the first
+    /// and last lost updates are included.
     pub fn featured_arrivals(&self) -> Vec<WriteArrival> {
+        let unlocked = || self.accepted_writes.iter().filter(|accepted| !accepted.has_lock);
+        let stale =
+            unlocked().find(|accepted| !accepted.overwritten.is_empty()).or(unlocked().next());
         let decisive = [
-            self.rejected_writes.first().map(|it| it.write),
-            self.last_lost_update().map(|it| it.write),
+            stale.map(|stale| stale.write),
+            self.first_violating_write().map(|first| first.write),
+            self.rejected_writes.first().map(|rejected| rejected.write),
+            self.last_lost_update().map(|loss| loss.write),
         ];
         let mut all = self.arrivals();
-        all.retain(|it| {
-            !self.workload().is_leader() || it.is_slow || decisive.contains(&Some(it.write))
+        all.retain(|arrival| {
+            !self.workload().is_leader()
+                || arrival.is_slow
+                || decisive.contains(&Some(arrival.write))
         });
         all
     }

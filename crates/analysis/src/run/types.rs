@@ -165,6 +165,18 @@ pub struct ServiceFault {
     pub span: Interval,
 }
 
+impl ServiceFault {
+    /// Returns whether the fault affects the whole service, whichever server reports it.
+    pub fn affects_all_servers(&self) -> bool {
+        self.is_unavailability() || self.kind == ServiceFaultKind::Revoked
+    }
+
+    /// Returns whether the fault is an outage or an election, during which no request is served.
+    pub fn is_unavailability(&self) -> bool {
+        matches!(self.kind, ServiceFaultKind::Leaderless | ServiceFaultKind::Outage)
+    }
+}
+
 /// The kinds of lock service fault.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ServiceFaultKind {
@@ -241,6 +253,8 @@ pub struct WriteArrival {
     pub sent: SentWrite,
     /// Whether the write was rejected, caused a lost update, or was a duplicate.
     pub is_decisive: bool,
+    /// Whether storage rejected the write.
+    pub is_rejected: bool,
     /// Whether a fault has delayed the write noticeably.
     pub is_slow: bool,
 }
@@ -256,7 +270,7 @@ pub struct Overlap {
 
 impl ClientAttempt {
     /// Returns whether the client performs `event` during this attempt.
-    pub(crate) fn includes(&self, event: &Event) -> bool {
+    pub fn includes(&self, event: &Event) -> bool {
         (event.client(), event.attempt) == (Some(self.id), Some(self.number))
     }
 

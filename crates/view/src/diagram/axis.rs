@@ -15,9 +15,12 @@ const WIDTH_AFTER_BREAK: f64 = 14.0;
 /// A gap between events gets an axis break only if it is more than this many times as long as it
 /// would be with the break.
 const MIN_BREAK_RATIO: f64 = 1.6;
-/// An unused lease that lasts more than this many times as long as its run takes most of the axis,
-/// so the axis covers it only if the run remains this many times as large as necessary.
-const LEASE_SCALE_MARGIN: f64 = 1.8;
+/// An axis has at most one break for this many pixels of its width.
+const WIDTH_PER_BREAK: f64 = 90.0;
+/// Breaks are hard to read, so each must enlarge the rest of the run by at least this fraction.
+const MIN_GAIN_PER_BREAK: f64 = 0.25;
+/// The axis never covers an unused lease that lasts more than this many times as long as its run.
+const MAX_LEASE_RATIO: f64 = 2.5;
 /// The longest time from a grant to a failover that is magnified. A gap this short never has a
 /// break.
 const MAX_MAGNIFIED_DURATION: Duration = Duration::from_millis(300);
@@ -74,8 +77,7 @@ impl TimeAxis {
         // is reserved for labels on the right.
         let lease = leases.map(|(_, until)| seconds(until) * 0.9).fold(end, f64::max);
         let scale = usable_width(width) / lease;
-        let margin = if lease > end * LEASE_SCALE_MARGIN { LEASE_SCALE_MARGIN } else { 1.0 };
-        let axis = if scale >= min_scale(runs, width) * margin {
+        let axis = if scale >= min_scale(runs, width) && lease <= end * MAX_LEASE_RATIO {
             TimeAxis::with_breaks(&[], scale, width)
         } else {
             TimeAxis::fit_to_width(runs, end, width)
@@ -124,6 +126,9 @@ impl TimeAxis {
         while compressed > 0.2 && scale < needed {
             let is_long = |&&(from, to): &&(f64, f64)| to - from > compressed * MIN_BREAK_RATIO;
             let long: Vec<(f64, f64)> = gaps.iter().filter(is_long).copied().collect();
+            if long.len() as f64 > width / WIDTH_PER_BREAK {
+                break;
+            }
             if !long.is_empty() {
                 let omitted: f64 = long.iter().map(|(from, to)| to - from - compressed).sum();
                 let new_scale = (available - BREAK_WIDTH * long.len() as f64) / (end - omitted);
@@ -140,6 +145,9 @@ impl TimeAxis {
                 scale = new_scale;
             }
             compressed *= 0.88;
+        }
+        if scale < available / end * (1.0 + MIN_GAIN_PER_BREAK * breaks.len() as f64) {
+            return TimeAxis::with_breaks(&[], available / end, width);
         }
         TimeAxis::with_breaks(&breaks, scale, width)
     }

@@ -3,13 +3,16 @@
 use super::geometry::Rect;
 use super::metrics::text_width;
 
-/// The kind of element that occupies an area. Labels avoid both kinds.
+/// The kind of element that occupies an area. From the first kind to the last, less
+/// must avoid it.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum ObstacleKind {
     /// A label or marker.
     Solid,
-    /// An arrow, an axis break or the line of a partition. Markers may overlap it.
+    /// An arrow or an axis break, which labels avoid. Markers and tokens may overlap it.
     Line,
+    /// Space that a label or token is going to ask for. Only markers avoid it, if they can.
+    Claim,
 }
 
 /// Tracks which areas of a diagram are occupied, in order to find free space for labels.
@@ -25,6 +28,8 @@ pub enum LabelAnchor {
     Start(f64),
     /// The label is centered on this x coordinate.
     Middle(f64),
+    /// The label ends at this x coordinate.
+    End(f64),
     /// The label ends at the first x coordinate or, if it does not fit there, starts at the second.
     Beside(f64, f64),
 }
@@ -69,11 +74,16 @@ impl FreeSpace {
         self.obstacles.push((area, kind));
     }
 
-    /// Returns whether an area is free of obstacles.
-    ///
-    /// If `kind` is `Solid`, lines are ignored. If it is `Line`, every obstacle counts.
+    /// Returns whether an area is free of obstacles of `kind` and of all kinds before it.
     pub fn is_free(&self, area: Rect, kind: ObstacleKind) -> bool {
         !self.obstacles.iter().any(|&(obstacle, other)| other <= kind && area.intersects(obstacle))
+    }
+
+    /// Returns whether a label or token has claimed any part of an area.
+    pub fn is_claimed(&self, area: Rect) -> bool {
+        self.obstacles
+            .iter()
+            .any(|&(other, kind)| kind == ObstacleKind::Claim && area.intersects(other))
     }
 
     /// Places a label as close to its preferred position as possible, and reserves its area.
@@ -95,6 +105,7 @@ impl FreeSpace {
             }
             let preferred = match constraints.anchor {
                 LabelAnchor::Start(x) => x,
+                LabelAnchor::End(x) => x - width,
                 LabelAnchor::Middle(x) => x - width / 2.0,
                 LabelAnchor::Beside(end, _) if end - width > constraints.min_x => end - width,
                 LabelAnchor::Beside(_, start) => start,

@@ -36,5 +36,5 @@ pub use story::{InFlightMessage, Keyframe, KeyframeKind, Playhead, Story};
 pub use svg::{adaptive_svg_file, svg};
 pub use timeline::{
     ComparedRun, Diagram, DrawOptions, Handle, HandleKind, HandlePosition, Lane, Lanes, Layout,
-    StepMarker, StorageLanes, axis, draw, handles,
+    ServerLanes, StepMarker, StorageLanes, axis, draw, handles,
 };

@@ -68,6 +68,9 @@ fn redact_holder(mut run: Run, from: Time) -> Run {
         client.lock_lost_at = None;
         client.tenure = client.tenure.filter(|&tenure| tenure < run.tenures.len());
     }
+    for fault in &mut run.service_faults {
+        fault.removes_key = false;
+    }
     run.trace.causes = Causes::default();
     run.lease_overlap = None;
     run.work_overlaps.clear();

@@ -16,8 +16,8 @@ use super::axis::TimeAxis;
 use super::question::Question;
 use super::story::{Playhead, Story};
 use super::timeline::{
-    ComparedRun, Diagram, DrawOptions, Handle, HandleKind, Layout, draw, draw_still, handles,
-    has_same_client_behavior,
+    ComparedRun, Diagram, DrawOptions, Handle, HandleKind, Lanes, Layout, draw, draw_still,
+    handles, has_same_client_behavior,
 };
 use crate::text::comparison::both_titles;
 use crate::text::{Verdict, client_view_verdict, verdict};
@@ -25,6 +25,9 @@ use crate::text::{Verdict, client_view_verdict, verdict};
 /// The maximum number of steps that [`quick_verdict`] simulates to explain a run. These simulations
 /// record no events.
 const QUICK_VERDICT_MAX_STEPS: u64 = 100_000;
+
+/// The height that a step of the lesson has for its diagram on a small screen, in pixels.
+const LESSON_DIAGRAM_HEIGHT: f64 = 380.0;
 
 /// A run together with its animation and verdict.
 pub struct Scene {
@@ -217,13 +220,21 @@ impl Scene {
         self.story.get_or_init(|| Story::new(&self.run))
     }
 
-    /// Chooses the layout. Two stacked diagrams use a more compact layout than a single diagram.
+    /// Chooses the layout. Two stacked diagrams use the compact one of a figure, and so does a lesson
+    /// step that would not fit its screen otherwise.
     fn layout(&self, width: f64) -> Layout {
         let needs_own_diagram =
             |other: &ComparedRun| !has_same_client_behavior(&self.run, &other.run);
         match self.placement {
             Placement::Sidebar => Layout::Sidebar,
-            Placement::Lesson => Layout::for_page(width),
+            Placement::Lesson => {
+                let roomy = DrawOptions::new(width, Layout::for_page(width));
+                if Lanes::new(&self.run, &roomy).height > LESSON_DIAGRAM_HEIGHT {
+                    Layout::for_embed(width)
+                } else {
+                    roomy.layout
+                }
+            }
             Placement::Page if !self.compared.as_ref().is_some_and(needs_own_diagram) => {
                 Layout::for_page(width)
             }

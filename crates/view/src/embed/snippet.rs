@@ -158,7 +158,7 @@ const BREAKPOINTS: [Breakpoint; 2] = [
 /// Returns the height that a figure needs at any width, in pixels. The result is at least
 /// `MIN_HEIGHT`, which fits a quiz.
 pub fn figure_height(query: &ResolvedQuery) -> u32 {
-    const MIN_HEIGHT: u32 = 420;
+    const MIN_HEIGHT: u32 = 460;
 
     const SUMMARY_LINE_HEIGHT: usize = 24;
     const REASON_LINE_HEIGHT: usize = 18;

@@ -34,6 +34,7 @@ pub use events::{
 pub use facts::{facts, property_clause};
 pub use faults::{fault_names, fault_option_label, message_name};
 pub use log::{LogLine, line_of_event, log_text, step_log};
+pub(crate) use names::server_software_name;
 pub use names::{
     actor_name, backend_name, capitalize, elapsed_rounded, format_instant, join_clients,
     join_with_and, nowrap_duration, nowrap_units, outcome_description, outcome_label,

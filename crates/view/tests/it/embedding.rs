@@ -39,12 +39,12 @@ fn snippet_reserves_height_and_has_fallback_link() {
     assert_eq!(
         default_snippet(Host::Html, "storage=fencing"),
         "<div>\n<script src=\"https://your.host/locks/v1/embed.js\" async></script>\n\
-         <lock-simulator storage=\"fencing\" style=\"display: block; min-height: 570px\">\
+         <lock-simulator storage=\"fencing\" style=\"display: block; min-height: 610px\">\
          <a href=\"https://your.host/locks/v1/?storage=fencing\">etcd: A pauses</a>\
          </lock-simulator>\n</div>\n"
     );
     for &host in Host::ALL.iter().filter(|&&host| host != Host::Readme) {
-        assert!(default_snippet(host, "").contains("530"), "{host:?}");
+        assert!(default_snippet(host, "").contains("570"), "{host:?}");
     }
 }
 
@@ -70,7 +70,7 @@ fn single_file_contains_query_escaped_title_and_diagram() {
 
 #[test]
 fn iframe_loads_lazily_has_title_and_fits_run() {
-    let rest = "title=\"etcd: A pauses\"\n  width=\"100%\" height=\"530\"";
+    let rest = "title=\"etcd: A pauses\"\n  width=\"100%\" height=\"570\"";
     let end = "loading=\"lazy\"></iframe>\n";
     let src = "https://your.host/locks/v1/";
     assert_eq!(
@@ -103,7 +103,7 @@ fn snippet_includes_every_option() {
         snippet(SITE, &run, &options),
         format!(
             "<iframe src=\"https://your.host/locks/v1/?{query}\" title=\"Who has it?\"\n  \
-             width=\"100%\" height=\"430\" style=\"border: 0\" loading=\"lazy\"></iframe>\n"
+             width=\"100%\" height=\"460\" style=\"border: 0\" loading=\"lazy\"></iframe>\n"
         )
     );
     let element = snippet(SITE, &run, &EmbedOptions { host: Host::Html, ..options });

@@ -6,7 +6,7 @@ use locksim_model::Time;
 
 use super::frame::Frame;
 use super::label::Label;
-use crate::diagram::collision::{ObstacleKind, PlacedLabel};
+use crate::diagram::collision::ObstacleKind;
 use crate::diagram::geometry::{Point, Rect, Within as _};
 use crate::diagram::palette::ColorRole;
 use crate::diagram::shape::{Shape, Stroke, Style, Text};
@@ -35,8 +35,8 @@ pub enum Layer {
 /// The order in which requests get their space, from first to last.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Priority {
-    /// Requests that avoid only what precedes them in their drawing.
-    Immediate,
+    /// The symbols that decide a run, such as the token of a rejected write.
+    Symbol,
     /// Labels for violations and rejected writes.
     Violation,
     /// Labels for the faults that cause violations.
@@ -49,6 +49,8 @@ pub enum Priority {
     Detail,
     /// Labels for normal operation.
     Routine,
+    /// The tokens of accepted reads and writes, which the row of state repeats.
+    Token,
     /// Labels that only repeat what the shapes already show.
     Optional,
 }
@@ -65,7 +67,7 @@ pub enum Element {
     Shape(Layer, Shape),
     /// An area that requests must avoid.
     Obstacle(Rect, ObstacleKind),
-    /// Alternatives in order of preference, of which only the first that fits is drawn.
+    /// Alternatives in order of preference, of which only the first that fits is drawn. They contain no requests themselves.
     Request(Priority, Vec<Candidate>),
 }
 
@@ -73,8 +75,6 @@ pub enum Element {
 pub enum Candidate {
     /// A label, which fits if one of its texts does.
     Label(Label),
-    /// A label whose shapes depend on where it is placed.
-    Callout(Label, Box<dyn Fn(&PlacedLabel) -> Drawing>),
     /// A drawing that fits if `area` is free of obstacles up to the kind that it `avoids`.
     Fixed { area: Rect, avoids: ObstacleKind, drawing: Drawing },
     /// A drawing that always fits.
@@ -94,11 +94,6 @@ impl Drawing {
     /// Returns a candidate that fits if `area` is free of obstacles up to the kind that it `avoids`.
     pub fn if_free(self, area: Rect, avoids: ObstacleKind) -> Candidate {
         Candidate::Fixed { area, avoids, drawing: self }
-    }
-
-    /// Postpones this drawing until it is the turn of `priority`.
-    pub fn deferred(self, priority: Priority) -> Drawing {
-        request(priority, vec![Candidate::Fallback(self)])
     }
 }
 
@@ -215,4 +210,38 @@ pub fn label(priority: Priority, label: Label) -> Drawing {
 /// Requests space for the first of several alternative labels that fits.
 pub fn first_label(priority: Priority, alternatives: Vec<Label>) -> Drawing {
     request(priority, alternatives.into_iter().map(Candidate::Label).collect())
+}
+
+/// Requests space for the label of a bar. In a narrow bar, it is smaller and has no padding.
+pub fn bar_label(priority: Priority, label: Label) -> Drawing {
+    let tight = label.tight();
+    first_label(priority, vec![label, tight])
+}
+
+/// Keeps markers away from an area that a request is going to need.
+pub fn claim(area: Rect) -> Drawing {
+    obstacle(area, ObstacleKind::Claim)
+}
+
+/// Requests space for a label that has the same texts in several places. A longer text matters more
+/// than the order of `places`.
+pub fn longest_label(priority: Priority, places: &[Label]) -> Drawing {
+    let mut alternatives = Vec::new();
+    for index in 0..places.first().map_or(0, |place| place.texts.len()) {
+        for place in places {
+            alternatives.push(Label { texts: place.texts[index..=index].into(), ..*place });
+        }
+    }
+    first_label(priority, alternatives)
+}
+
+/// Requests space for a label whose last text says so little that any place with a longer
+/// text is better.
+pub fn informative_label(priority: Priority, places: Vec<Label>) -> Drawing {
+    let mut alternatives = places.clone();
+    for label in &mut alternatives {
+        label.texts.pop();
+    }
+    alternatives.extend(places);
+    first_label(priority, alternatives)
 }

@@ -102,12 +102,20 @@ impl<'a> Frame<'a> {
         })
     }
 
-    /// Returns the client attempts to draw. An attempt that is affected by a fault is always
-    /// included.
+    /// Returns the client attempts to draw. An attempt that is affected by a fault, or that has a
+    /// marker, is always included.
     pub fn visible_attempts(&self) -> Vec<&'a ClientAttempt> {
         let run = self.run;
+        let is_marked = |attempt: &ClientAttempt| {
+            self.options.steps.iter().any(|step| {
+                run.trace.events.get(step.event).is_some_and(|event| attempt.includes(event))
+            })
+        };
         let span = |attempt: &&ClientAttempt| {
-            let end = attempt.released_at.or(attempt.skipped_at).filter(|_| !attempt.has_faults());
+            let end = attempt
+                .released_at
+                .or(attempt.skipped_at)
+                .filter(|_| !attempt.has_faults() && !is_marked(attempt));
             (attempt.requested_at.unwrap_or(attempt.started_at), end.unwrap_or(NEVER))
         };
         let later = |id| {
@@ -118,6 +126,16 @@ impl<'a> Frame<'a> {
             )
         };
         run.first_attempts.iter().chain(run.setup().client_ids().flat_map(later)).collect()
+    }
+
+    /// Returns the x coordinate at which a client's lane has its next bar or skipped job after `attempt`.
+    pub fn next_attempt_x(&self, attempt: &ClientAttempt) -> f64 {
+        let mut later = self
+            .run
+            .later_attempts
+            .iter()
+            .filter(|later| later.id == attempt.id && later.number > attempt.number);
+        self.x(later.find_map(|later| later.acquired_at.or(later.skipped_at)).unwrap_or(NEVER))
     }
 
     /// Returns the minimum distance between the starts of two bars, in pixels.

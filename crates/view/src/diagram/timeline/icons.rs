@@ -3,7 +3,7 @@
 use locksim_analysis::run::ServiceFaultKind;
 use locksim_model::ClientId;
 
-use super::drawing::{Drawing, Layer, circle, line, polygon, round_rect, shape, text, vertical};
+use super::drawing::{Drawing, Layer, circle, line, round_rect, shape, text};
 use crate::diagram::geometry::{Point, Rect};
 use crate::diagram::metrics::text_width;
 use crate::diagram::palette::{ColorRole, Shade};
@@ -49,37 +49,9 @@ pub fn snowflake(center: Point, client: ClientId) -> Drawing {
     arm(2) + arm(6) + arm(10)
 }
 
-/// Draws a red octagon with a cross.
-pub fn octagon(center: Point) -> Drawing {
-    let (near, far) = (3.25, 7.85);
-    let half = [(far, near), (near, far), (-near, far), (-far, near)];
-    let corners = [1.0, -1.0].map(|side| half.map(|(dx, dy)| center.offset(side * dx, side * dy)));
-
-    polygon(Layer::Top, corners.as_flattened(), Style::fill(ColorRole::Danger))
-        + cross(center, 3.0, Stroke::new(ColorRole::OnDanger, 2.0))
-}
-
-/// Draws a triangle with an exclamation mark.
-pub fn warning(center: Point) -> Drawing {
-    let corners = [center.offset(0.0, -9.0), center.offset(9.0, 7.0), center.offset(-9.0, 7.0)];
-    let stroke = Stroke::new(ColorRole::Background, 2.2);
-    polygon(Layer::Top, &corners, Style::fill(ColorRole::Foreground))
-        + vertical(Layer::Top, center.x, center.y - 3.0, center.y + 1.5, stroke)
-        + circle(Layer::Top, center.offset(0.0, 4.6), 1.3, Style::fill(stroke.color))
-}
-
-/// Draws a shield with a horizontal bar, like a no-entry sign.
-pub fn shield(Point { x, y }: Point, radius: f64) -> Drawing {
-    let corner = |(dx, dy): (f64, f64)| Point::new(x + radius * dx, y + radius * dy);
-    let outline = [(0.0, -1.0), (0.9, -0.62), (0.8, 0.3), (0.0, 1.12), (-0.8, 0.3), (-0.9, -0.62)];
-    let style = Style::fill(ColorRole::Foreground).with_stroke(ColorRole::Background, 2.5);
-
-    polygon(Layer::Text, &outline.map(corner), style)
-        + line(
-            Layer::Text,
-            &[corner((-0.45, 0.0)), corner((0.45, 0.0))],
-            Stroke::new(ColorRole::Background, 5.0),
-        )
+/// Draws the red cross at which a lost message ends.
+pub fn loss(center: Point) -> Drawing {
+    cross(center, 4.5, Stroke::new(ColorRole::Danger, 2.5))
 }
 
 fn token_font_size(label: &str, radius: f64) -> i32 {
@@ -91,6 +63,12 @@ fn token_font_size(label: &str, radius: f64) -> i32 {
 pub fn token_half_width(label: &str, radius: f64) -> f64 {
     let text = text_width(label, token_font_size(label, radius), true) / 2.0;
     if text > radius + 1.0 { text + 2.0 } else { radius }
+}
+
+/// Returns the area that must be free for a token. Its round top and bottom may reach into the space
+/// around a label.
+pub fn token_area(center: Point, radius: f64, label: &str) -> Rect {
+    Rect::around(center, token_half_width(label, radius), radius - 2.0)
 }
 
 /// Draws a circle labeled with a token or version, stretched if the label needs that.

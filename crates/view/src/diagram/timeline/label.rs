@@ -16,7 +16,8 @@ pub struct Label {
     pub color: ColorRole,
     pub visibility: Visibility,
     pub background: Option<ColorRole>,
-    pub icon: Option<Icon>,
+    /// The paused client whose snowflake precedes the text.
+    pub snowflake: Option<ClientId>,
 }
 
 /// When a label is visible during playback.
@@ -30,16 +31,11 @@ pub enum Visibility {
     Never,
 }
 
-/// An icon that precedes a label.
-#[derive(Clone, Copy)]
-pub enum Icon {
-    /// A snowflake, which marks a paused client.
-    Snowflake(ClientId),
-    /// A red octagon, which marks a violation such as a lost update.
-    Lost,
-    /// A warning triangle, which marks a late write that caused no violation.
-    Late,
-}
+/// The font size of secondary labels, and of any label in a narrow bar.
+pub const SMALL_FONT_SIZE: i32 = 12;
+
+/// The least distance between a label and the ends of its bar, in pixels.
+const BAR_PADDING: f64 = 5.0;
 
 impl Label {
     /// Returns a bold label at the start of a bar.
@@ -47,8 +43,8 @@ impl Label {
         let constraints = LabelConstraints {
             anchor: LabelAnchor::Start(bar.left + 8.0),
             max_offset: f64::INFINITY,
-            min_x: bar.left + 5.0,
-            max_x: bar.right - 5.0,
+            min_x: bar.left + BAR_PADDING,
+            max_x: bar.right - BAR_PADDING,
             y: bar.center().y,
             font_size: frame.font_size(),
             is_bold: true,
@@ -62,7 +58,7 @@ impl Label {
             color,
             visibility: Visibility::WithBar,
             background: None,
-            icon: None,
+            snowflake: None,
         }
     }
 
@@ -95,7 +91,6 @@ impl Label {
     /// Returns the label of a violation at `x`, below the storage lane.
     pub fn violation(frame: &Frame, texts: LabelVariants, x: f64) -> Label {
         Label::below_storage(frame, texts, LabelAnchor::Middle(x), ColorRole::Danger)
-            .with_icon(Icon::Lost)
     }
 
     /// Uses the regular font weight.
@@ -152,13 +147,41 @@ impl Label {
         self
     }
 
-    /// Puts an icon before the text.
-    pub fn with_icon(mut self, icon: Icon) -> Label {
-        self.constraints.icon_width = match icon {
-            Icon::Snowflake(_) => 19.0,
-            Icon::Lost | Icon::Late => 23.0,
-        };
-        self.icon = Some(icon);
+    /// Puts a paused client's snowflake before the text.
+    pub fn with_snowflake(mut self, client: ClientId) -> Label {
+        (self.constraints.icon_width, self.snowflake) = (19.0, Some(client));
+        self
+    }
+
+    /// Returns a small copy of a bar's label that is centered and may use the bar's padding.
+    pub fn tight(&self) -> Label {
+        let LabelConstraints { min_x, max_x, .. } = self.constraints;
+        let small = self.clone().sized(SMALL_FONT_SIZE).margin(0.0);
+        small
+            .anchored(LabelAnchor::Middle((min_x + max_x) / 2.0))
+            .between(min_x - BAR_PADDING + 1.0, max_x + BAR_PADDING - 1.0)
+    }
+
+    /// Returns copies of this label that start at `right` and that end at `left`.
+    pub fn either_side(&self, left: f64, right: f64) -> Vec<Label> {
+        vec![
+            self.clone().anchored(LabelAnchor::Start(right)),
+            self.clone().anchored(LabelAnchor::End(left)),
+        ]
+    }
+
+    /// Returns copies of this label on either side of a span, each with an arrow that points to it.
+    /// Without one, the label would seem to describe the time at which it stands.
+    pub fn pointing_to(&self, span: Rect) -> Vec<Label> {
+        let mut places = self.either_side(span.left - 6.0, span.right + 6.0);
+        places[0].texts.iter_mut().for_each(|text| text.insert_str(0, "← "));
+        places[1].texts.iter_mut().for_each(|text| text.push_str(" →"));
+        places
+    }
+
+    /// Sets the vertical center of the text.
+    pub fn at_y(mut self, y: f64) -> Label {
+        self.constraints.y = y;
         self
     }
 }

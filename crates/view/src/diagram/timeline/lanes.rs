@@ -2,12 +2,12 @@
 //! storage.
 
 use locksim_analysis::Run;
-use locksim_analysis::run::Failover;
-use locksim_model::{ClientId, ServerId, StorageCheckKind, Time};
+use locksim_analysis::run::{ClientAttempt, Failover};
+use locksim_model::{ClientId, Fault, OutageMode, ServerId, StorageCheckKind, Target, Time};
 
-use super::handles::{Handle, handles};
 use super::headline::Headline;
 use super::options::{DrawOptions, Layout};
+use super::plan::LanePlan;
 use crate::diagram::geometry::Rect;
 use crate::text::Verdict;
 
@@ -31,6 +31,16 @@ impl Lane {
         self.top + self.height
     }
 
+    /// Returns the y coordinate of a small label directly above this lane.
+    pub(super) fn above(&self) -> f64 {
+        self.top - LABEL_GAP / 2.0
+    }
+
+    /// Returns the y coordinate of a small label directly below this lane.
+    pub(super) fn below(&self) -> f64 {
+        self.bottom() + LABEL_GAP / 2.0
+    }
+
     /// Returns this lane without `margin` pixels at its top and at its bottom.
     pub(super) fn inset(&self, margin: f64) -> Lane {
         Lane { top: self.top + margin, height: self.height - 2.0 * margin }
@@ -49,26 +59,24 @@ pub struct Sizes {
     pub gutter: f64,
     /// The height of a client's bar.
     pub bar: f64,
-    /// The height of the storage lane.
+    /// The least height of the storage lane.
     pub storage: f64,
     /// The gap between lanes.
     pub gap: f64,
     /// The margin above the first lane.
     pub top: f64,
-    /// The height of a row that shows the state that decides a run.
+    /// The height of a row, which is thinner than a lane: a state, or a server without a fault.
     pub row: f64,
     /// The height of the labels below the storage lane.
     pub labels: f64,
     /// The font size.
     pub font_size: i32,
-    /// The radius of token circles, or zero if they are hidden.
+    /// The radius of token circles.
     pub token_radius: f64,
     /// The height of the axis, or zero if it is hidden.
     pub axis: f64,
     /// The height of the flag above the axis that marks where lost updates begin.
     pub flag: f64,
-    /// The height of the row of one server, if it has a name.
-    pub server: f64,
 }
 
 impl Layout {
@@ -79,41 +87,36 @@ impl Layout {
             bar: 36.0,
             storage: 48.0,
             gap: 30.0,
-            top: 8.0,
-            row: 19.0,
+            top: 14.0,
+            row: 22.0,
             labels: 26.0,
             font_size: 15,
             token_radius: 13.0,
             axis: 22.0,
             flag: 16.0,
-            server: 17.0,
         };
         let phone = Sizes {
             gutter: 56.0,
             bar: 28.0,
             storage: 40.0,
             gap: 26.0,
-            row: 16.0,
+            row: 20.0,
             labels: 22.0,
             font_size: 13,
             token_radius: 11.0,
-            server: 15.0,
             ..wide
         };
-        let embedded = Sizes { gap: 24.0, top: 6.0, axis: 20.0, flag: 0.0, ..phone };
+        let embedded = Sizes { gap: 24.0, axis: 20.0, flag: 0.0, ..phone };
         match self {
             Layout::Wide => wide,
             Layout::Phone => phone,
             Layout::Embedded => Sizes { gutter: 104.0, bar: 26.0, font_size: 14, ..embedded },
-            Layout::EmbeddedPhone => {
-                Sizes { bar: 22.0, storage: 36.0, token_radius: 10.0, ..embedded }
-            }
+            Layout::EmbeddedPhone => Sizes { bar: 24.0, token_radius: 10.0, ..embedded },
             Layout::Sidebar => Sizes {
                 bar: 20.0,
-                storage: 34.0,
-                gap: 20.0,
-                top: 3.0,
-                token_radius: 0.0,
+                gap: LABEL_GAP,
+                top: 6.0,
+                token_radius: 10.0,
                 axis: 0.0,
                 ..embedded
             },
@@ -124,8 +127,20 @@ impl Layout {
 /// The space between a lane and the row below it, in pixels.
 const ROW_GAP: f64 = 3.0;
 
-/// The space between the two rows of a failover, in which the lock is replicated, in pixels.
-const REPLICATION_GAP: f64 = 14.0;
+/// The height of a gap that has room for one small label, in pixels.
+pub const LABEL_GAP: f64 = 22.0;
+
+/// The space above storage that the barrier of a rejected write takes, in pixels.
+pub const BARRIER_SPACE: f64 = 10.0;
+
+/// The extra space between the two servers of a failover, in which the lock is copied, in pixels.
+const REPLICATION_SPACE: f64 = 6.0;
+
+/// The length of the shortest arrow to storage, in pixels.
+const ARROW_SPACE: f64 = 10.0;
+
+/// The least space above and below the text in a lane or row, in pixels.
+const TEXT_PADDING: f64 = 3.5;
 
 /// The height of all servers together if they have no names, in pixels.
 const STRIPS_HEIGHT: f64 = 28.0;
@@ -145,6 +160,36 @@ pub struct StorageLanes {
     pub headline: Lane,
 }
 
+/// How the lock service's lane is divided among its servers.
+#[derive(Clone, PartialEq, Debug)]
+pub enum ServerLanes {
+    /// One lane stands for the whole service.
+    Single,
+    /// One server takes over from another.
+    Failover {
+        /// The failover.
+        failover: Failover,
+        /// The server that fails.
+        old: Lane,
+        /// The server that takes over.
+        new: Lane,
+    },
+    /// The servers of a multi-server lock all behave alike, so each is an unnamed strip.
+    Strips {
+        /// All strips together.
+        strips: Lane,
+        /// The row that shows who has a majority.
+        majority: Lane,
+    },
+    /// Faults tell the servers of a multi-server lock apart.
+    Rows {
+        /// One row for each server. That of a server with a fault is as tall as a client's lane.
+        rows: Vec<Lane>,
+        /// The row that shows who has a majority.
+        majority: Lane,
+    },
+}
+
 /// The vertical positions of a diagram's lanes and axis.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Lanes {
@@ -152,8 +197,12 @@ pub struct Lanes {
     pub sizes: Sizes,
     /// The lock service lane, with all of its rows.
     pub lock: Lane,
-    /// The last row of a multi-server lock's lane, which shows who has a majority.
-    pub majority: Option<Lane>,
+    /// The parts of `lock`.
+    pub servers: ServerLanes,
+    /// The band below the lock service, if that becomes unavailable.
+    pub outage: Option<Lane>,
+    /// The band above each client that is partitioned from the lock service, starting with A.
+    pub partitions: Vec<Option<Lane>>,
     /// The client lanes, starting with A.
     pub clients: Vec<Lane>,
     /// The storage of the primary run.
@@ -179,6 +228,39 @@ impl Stack {
         lane
     }
 
+    fn push_servers(&mut self, run: &Run, plan: &LanePlan, sizes: Sizes) -> ServerLanes {
+        if plan.has_server_rows {
+            let mut rows = Vec::new();
+            for server in ServerId::first(run.setup().servers()) {
+                let has_fault = plan.faulty_servers.contains(&server);
+                rows.push(self.push(0.0, if has_fault { sizes.bar } else { sizes.row }));
+                self.y += if has_fault { LABEL_GAP } else { ROW_GAP };
+            }
+            ServerLanes::Rows { rows, majority: self.push(2.0 * ROW_GAP, sizes.row) }
+        } else if run.multi_server_count().is_some() {
+            ServerLanes::Strips {
+                strips: self.push(0.0, STRIPS_HEIGHT),
+                majority: self.push(ROW_GAP, sizes.row),
+            }
+        } else if let Some(failover) = run.failover().filter(|_| plan.has_failover_lanes) {
+            ServerLanes::Failover {
+                failover,
+                old: self.push(0.0, sizes.bar),
+                new: self.push(sizes.gap + REPLICATION_SPACE, sizes.bar),
+            }
+        } else {
+            self.push(0.0, sizes.bar);
+            ServerLanes::Single
+        }
+    }
+
+    /// Adds the band of a partition or outage, which is nearer to its neighbors than lanes are.
+    fn push_band(&mut self, sizes: Sizes) -> Lane {
+        let band = self.push(LABEL_GAP, sizes.row + 2.0);
+        self.y += LABEL_GAP - sizes.gap;
+        band
+    }
+
     fn push_storage(
         &mut self,
         run: &Run,
@@ -186,14 +268,20 @@ impl Stack {
         sizes: Sizes,
         options: &DrawOptions,
     ) -> StorageLanes {
-        let data = self.push(sizes.gap, sizes.storage);
+        // Wherever fencing can be switched on, its space is kept, so that doing so moves nothing.
+        let can_fence = run.setup().profile().has_tokens && options.layout != Layout::Sidebar;
+        let can_reject = can_fence || run.setup().check.kind() != StorageCheckKind::Unchecked;
+        let gap = if can_reject {
+            ARROW_SPACE + 2.0 * sizes.token_radius + BARRIER_SPACE
+        } else {
+            sizes.gap
+        };
+        let data = self.push(gap, sizes.storage);
         let has_state = run.initial_storage_state().is_some() && options.protects.is_none();
         let state = has_state.then(|| self.push(ROW_GAP, sizes.row));
         let labels = self.push(0.0, sizes.labels);
         let headline = verdict.map(|verdict| Headline::new(verdict, options.width, options.layout));
         let headline = self.push(0.0, headline.map_or(0.0, |headline| headline.height));
-        // Keep the row's space wherever fencing can be switched on, so that doing so moves nothing.
-        let can_fence = run.setup().profile().has_tokens && options.layout != Layout::Sidebar;
         if can_fence && !has_state && verdict.is_none() {
             self.push(ROW_GAP, sizes.row);
         }
@@ -204,29 +292,21 @@ impl Stack {
 impl Lanes {
     /// Lays out the lanes for a run.
     pub fn new(run: &Run, options: &DrawOptions) -> Lanes {
-        let mut sizes = Lanes::sizes_for(run, options);
-        let height = match run.multi_server_count() {
-            Some(servers) if run.has_per_server_faults() => {
-                servers as f64 * sizes.server + ROW_GAP + sizes.row
-            }
-            Some(_) => STRIPS_HEIGHT + ROW_GAP + sizes.row,
-            None if run.failover().is_some() => 2.0 * sizes.server + REPLICATION_GAP,
-            None => sizes.bar,
-        };
-        // Flags appear only for a single update with a fault to drag. Otherwise, a tall lock lane
-        // can use their space.
-        if run.is_recurring()
-            || options.drag.is_none_or(|(handle, _)| !handle.is_fault())
-                && !handles(run).iter().any(Handle::is_fault)
-        {
-            sizes.flag = (sizes.flag - (height - sizes.bar).max(0.0)).max(0.0);
+        let plan = &LanePlan::of(run.setup());
+        let sizes = Lanes::sizes_for(run, plan, options);
+        let mut stack = Stack { y: sizes.top };
+        let servers = stack.push_servers(run, plan, sizes);
+        let lock = Lane { top: sizes.top, height: stack.y - sizes.top };
+        // A run that ends before its failover keeps the space of the second server.
+        if plan.has_failover_lanes && servers == ServerLanes::Single {
+            stack.push(sizes.gap + REPLICATION_SPACE, sizes.bar);
         }
-        let mut stack = Stack { y: 0.0 };
-        let lock = stack.push(sizes.top, height);
-        let majority = run
-            .multi_server_count()
-            .map(|_| Lane { top: lock.bottom() - sizes.row, height: sizes.row });
-        let clients = run.first_attempts.iter().map(|_| stack.push(sizes.gap, sizes.bar)).collect();
+        let outage = plan.has_outage_band.then(|| stack.push_band(sizes));
+        let (mut partitions, mut clients) = (Vec::new(), Vec::new());
+        for &ClientAttempt { id, .. } in &run.first_attempts {
+            partitions.push(plan.partitioned.contains(&id).then(|| stack.push_band(sizes)));
+            clients.push(stack.push(sizes.gap, sizes.bar));
+        }
         let storage = stack.push_storage(run, options.headline, sizes, options);
         let compared = options.compared.map(|other| {
             let divider = Some(stack.push(4.0, 2.0).top);
@@ -237,34 +317,36 @@ impl Lanes {
         });
         let axis_y = stack.y + sizes.flag;
         let height = axis_y + sizes.axis;
-        Lanes { sizes, lock, majority, clients, storage, compared, axis_y, height }
+        Lanes {
+            sizes,
+            lock,
+            servers,
+            outage,
+            partitions,
+            clients,
+            storage,
+            compared,
+            axis_y,
+            height,
+        }
     }
 
-    /// Returns the layout's dimensions. Client lanes shrink to make room for more clients or for
-    /// named servers, while the storage lane grows to fit one label per client.
-    fn sizes_for(run: &Run, options: &DrawOptions) -> Sizes {
+    /// Returns the layout's dimensions, with a storage lane that fits one label per client.
+    fn sizes_for(run: &Run, plan: &LanePlan, options: &DrawOptions) -> Sizes {
         let mut sizes = options.layout.sizes();
         if options.is_upper_diagram {
             (sizes.axis, sizes.flag) = (0.0, 0.0);
         }
-        let clients = run.first_attempts.len();
-        let mut scale: f64 = [1.0, 1.0, 1.0, 0.9, 0.8, 0.72][clients.min(5)];
-        if run.has_per_server_faults() {
-            scale = scale.min(match options.layout {
-                Layout::Wide | Layout::Phone => 0.84,
-                Layout::Embedded | Layout::EmbeddedPhone => 0.92,
-                Layout::Sidebar => 1.0,
-            });
+        // Flags appear only for a single update with a fault to drag.
+        if run.is_recurring() || run.params().pause_meaning().is_none() {
+            sizes.flag = 0.0;
         }
-        sizes.bar = (sizes.bar * scale).round();
-        sizes.gap = (sizes.gap * scale).round();
-        sizes.font_size = if clients > 3 { sizes.font_size.min(14) } else { sizes.font_size };
-        sizes.storage = sizes.storage.max(clients as f64 * f64::from(sizes.font_size + 3));
-        if options.layout == Layout::Sidebar
-            && run.setup().check.kind() == StorageCheckKind::Fencing
-        {
-            sizes.token_radius = 10.0;
+        // The markers of named servers are inside their rows, and not above them.
+        if plan.has_server_rows {
+            sizes.top = 2.0 * ROW_GAP;
         }
+        let line_height = f64::from(sizes.font_size) + 2.0 * TEXT_PADDING;
+        sizes.storage = sizes.storage.max(run.first_attempts.len() as f64 * line_height);
         sizes
     }
 
@@ -273,9 +355,19 @@ impl Lanes {
         self.compared.unwrap_or(self.storage).data.bottom()
     }
 
-    /// Returns all lanes and the rows below storage, from top to bottom.
+    /// Returns all lanes, rows and bands.
     pub fn all(&self) -> Vec<Lane> {
-        let mut all = [&[self.lock], self.clients.as_slice()].concat();
+        let mut all = match self.servers {
+            ServerLanes::Single => vec![self.lock],
+            ServerLanes::Failover { old, new, .. } => vec![old, new],
+            ServerLanes::Strips { strips, majority } => vec![strips, majority],
+            ServerLanes::Rows { ref rows, majority } => [rows.as_slice(), &[majority]].concat(),
+        };
+        all.extend(self.outage);
+        for (&client, &band) in self.clients.iter().zip(&self.partitions) {
+            all.extend(band);
+            all.push(client);
+        }
         for storage in [self.storage].into_iter().chain(self.compared) {
             all.push(storage.data);
             all.extend(storage.state);
@@ -288,28 +380,41 @@ impl Lanes {
         self.clients[id.index()]
     }
 
-    /// Returns the part of the lock lane above the row of the majority.
-    pub(super) fn servers(&self) -> Lane {
-        let bottom = self.majority.map_or(self.lock.bottom(), |row| row.top - ROW_GAP);
-        Lane { height: bottom - self.lock.top, ..self.lock }
+    /// Returns the row of one server of a multi-server lock, if it has its own.
+    pub fn server(&self, server: ServerId) -> Option<Lane> {
+        match &self.servers {
+            ServerLanes::Rows { rows, .. } => rows.get(server.index()).copied(),
+            ServerLanes::Single | ServerLanes::Failover { .. } | ServerLanes::Strips { .. } => None,
+        }
     }
 
-    /// Returns the row of one server of a multi-server lock.
-    pub(super) fn server(&self, run: &Run, server: ServerId) -> Lane {
-        let height = self.servers().height / f64::from(run.setup().servers());
-        Lane { top: self.lock.top + server.index() as f64 * height, height }
+    /// Returns the band or row in which a fault is drawn, unless that is the lane of its target.
+    pub fn of_fault(&self, fault: &Fault) -> Option<Lane> {
+        match fault.target {
+            Target::Connection(client, None) => *self.partitions.get(client.index())?,
+            Target::Connection(_, Some(server)) | Target::Server(server) => self.server(server),
+            Target::Service => self.outage.filter(|_| OutageMode::from_kind(fault.kind).is_some()),
+            Target::Client(_) | Target::Message(..) => None,
+        }
     }
 
-    /// Returns the rows of the old and the new server of a failover.
-    pub(super) fn failover_rows(&self) -> [Lane; 2] {
-        let height = self.sizes.server;
-        [self.lock.top, self.lock.bottom() - height].map(|top| Lane { top, height })
+    /// Returns the row that shows who has a majority of a multi-server lock.
+    pub fn majority(&self) -> Option<Lane> {
+        match self.servers {
+            ServerLanes::Strips { majority, .. } | ServerLanes::Rows { majority, .. } => {
+                Some(majority)
+            }
+            ServerLanes::Single | ServerLanes::Failover { .. } => None,
+        }
     }
 
-    /// Returns the row of the server that manages the lock at `at`. Without a failover, that is the
-    /// whole lock lane.
-    pub(super) fn lock_row_at(&self, run: &Run, at: Time) -> Lane {
-        let row = |failover: Failover| self.failover_rows()[usize::from(at >= failover.span.from)];
-        run.failover().map_or(self.lock, row)
+    /// Returns the lane that shows who holds the lock at `at`.
+    pub fn holder_at(&self, at: Time) -> Lane {
+        match self.servers {
+            ServerLanes::Single | ServerLanes::Strips { .. } => self.lock,
+            ServerLanes::Failover { failover, old, .. } if at < failover.span.from => old,
+            ServerLanes::Failover { new, .. } => new,
+            ServerLanes::Rows { majority, .. } => majority,
+        }
     }
 }

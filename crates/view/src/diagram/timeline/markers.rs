@@ -1,11 +1,10 @@
 //! Draws a numbered marker at the event of each step of the explanation.
 
-use locksim_analysis::Run;
-use locksim_model::event::Node;
+use locksim_model::event::{LockEndReason, Node};
 use locksim_model::{Event, EventKind};
 
 use super::frame::Frame;
-use super::lanes::Lanes;
+use super::lanes::{Lane, ServerLanes};
 use crate::diagram::collision::{FreeSpace, ObstacleKind};
 use crate::diagram::geometry::{Point, Rect, Within as _};
 use crate::diagram::palette::ColorRole;
@@ -43,7 +42,7 @@ impl StepMarker {
         space: &FreeSpace,
     ) -> StepMarker {
         let event_x = frame.x(event.at);
-        let anchors = anchors(event, frame.run, frame.lanes, event_x);
+        let anchors = anchors(frame, event);
         let square = |center: Point| {
             let x = center.x.within(frame.left + HALF_SIDE, frame.right - HALF_SIDE);
             Rect::around(Point::new(x, center.y.max(HALF_SIDE)), HALF_SIDE, HALF_SIDE)
@@ -54,7 +53,10 @@ impl StepMarker {
             for (detours, anchor) in (0..).zip(anchors) {
                 for candidate in [distance, -distance].map(|dx| square(anchor.offset(dx, 0.0))) {
                     let is_free = |kind| space.is_free(candidate.inflated(1.0), kind);
-                    let cost = distance + f64::from(detours) * DETOUR_COST;
+                    // The farther a marker is from its event, the more each further pixel misleads.
+                    let cost = distance
+                        + distance * distance / MAX_DISTANCE
+                        + f64::from(detours) * DETOUR_COST;
                     // Markers in one row must read in order.
                     let rest_of_row = Rect { right: f64::INFINITY, ..candidate };
                     let is_early = earlier.iter().any(|marker| marker.area.intersects(rest_of_row));
@@ -63,7 +65,9 @@ impl StepMarker {
                         continue;
                     }
                     let cost = if !is_free(ObstacleKind::Solid) {
-                        cost + MAX_DISTANCE * 2.0
+                        cost + MAX_DISTANCE * 4.0
+                    } else if space.is_claimed(candidate) {
+                        cost + DETOUR_COST * 1.5
                     } else if !is_free(ObstacleKind::Line) {
                         cost + DETOUR_COST
                     } else {
@@ -82,10 +86,8 @@ impl StepMarker {
     /// Returns the marker's shapes. It is gray, so that it is quieter than a violation, unless it
     /// is highlighted.
     pub(crate) fn shapes(self, is_highlighted: bool) -> [Shape; 3] {
-        let (color, growth) = match is_highlighted {
-            true => (ColorRole::Foreground, 3.0),
-            false => (ColorRole::Muted, 0.0),
-        };
+        let (color, growth) =
+            if is_highlighted { (ColorRole::Foreground, 3.0) } else { (ColorRole::Muted, 0.0) };
         let square = |growth: f64, color| {
             Shape::round_rect(self.area.inflated(growth), 4.0 + growth, Style::fill(color))
         };
@@ -100,41 +102,66 @@ impl StepMarker {
     }
 }
 
-/// Returns where the center of the marker may be for an event at `x`, in order of preference. Each
-/// position touches the lane of the event's actor.
-fn anchors(event: &Event, run: &Run, lanes: &Lanes, x: f64) -> [Point; 3] {
-    let (before, after) = (x - HALF_SIDE - 1.0, x + HALF_SIDE + 4.0);
-    let (above_lock, below_lock) = (lanes.lock.top + 1.0, lanes.lock.bottom() + HALF_SIDE - 1.0);
-    let around_lock = [above_lock, below_lock, lanes.lock.middle()];
-    // The last row of a tall lane has the outcome: the majority, or the server that takes over.
-    let around_last_row = [below_lock, lanes.lock.bottom() - HALF_SIDE, above_lock];
-    let (x, rows) = match (event.actor, event.kind) {
-        (Node::Client(client), _) => {
-            let lane = lanes.client(client);
-            (x, [lane.top - 5.0, lane.bottom() + 5.0, lane.middle()])
+/// Returns where the center of an event's marker may be, in order of preference.
+///
+/// A marker is on an edge of a lane, where it leaves the labels of bars alone. It is inside a band or
+/// a server's row, whose edges it would share with a neighbor.
+fn anchors(frame: &Frame, event: &Event) -> [Point; 2] {
+    let (Frame { run, lanes, .. }, x) = (frame, frame.x(event.at));
+    let (before, after) = (x - HALF_SIDE - 4.0, x + HALF_SIDE + 4.0);
+    let on_edges = |lane: Lane, x| [lane.top - 5.0, lane.bottom() + 5.0].map(|y| Point::new(x, y));
+    let below = |lane: Lane| [x, before].map(|x| on_edges(lane, x)[1]);
+    let inside = |lane: Lane| [after, before].map(|x| Point::new(x, lane.middle()));
+    match (event.actor, event.kind) {
+        (
+            Node::Client(client),
+            EventKind::Partitioned { server, .. } | EventKind::PartitionHealed { server },
+        ) => {
+            let own = lanes.client(client);
+            match server.and_then(|server| lanes.server(server)) {
+                Some(row) => [inside(row)[0], on_edges(own, x)[0]],
+                None => inside(lanes.partitions[client.index()].unwrap_or(own)),
+            }
         }
+        (Node::Client(client), _) => on_edges(lanes.client(client), x),
         (Node::Storage, _) => {
-            let y = lanes.storage.data.top - HALF_SIDE - 2.0;
-            let inside = Point::new(after, lanes.storage.data.bottom() - HALF_SIDE - 1.0);
-            return [Point::new(after, y), Point::new(before - 3.0, y), inside];
+            [after, before].map(|x| Point::new(x, frame.storage.data.top - HALF_SIDE - 2.0))
         }
-        (Node::Server(_), EventKind::LeaderLost | EventKind::ReplicaPromoted { .. }) => {
-            (before, around_lock)
-        }
-        (Node::Server(_), _) if lanes.lock_row_at(run, event.at).top > lanes.lock.top => {
-            (x, around_last_row)
-        }
-        (Node::Server(_), EventKind::Granted { .. } | EventKind::LockEnded { .. })
-            if lanes.majority.is_some() =>
+        (Node::Server(_), EventKind::OutageBegan { .. } | EventKind::OutageEnded)
+            if let Some(band) = lanes.outage =>
         {
-            (x, around_last_row)
+            inside(band)
         }
-        (Node::Server(server), _) if run.has_per_server_faults() => {
-            (before, [lanes.server(run, server).middle(), below_lock, above_lock])
-        }
-        // After the end of a lock, the marker would seem to belong to the next holder.
-        (Node::Server(_), EventKind::LockEnded { .. }) => (before, around_lock),
-        (Node::Server(_), _) => (x, around_lock),
-    };
-    rows.map(|y| Point::new(x, y))
+        (Node::Server(server), kind) => match lanes.servers {
+            ServerLanes::Failover { old, .. }
+                if matches!(kind, EventKind::LeaderLost | EventKind::ReplicaPromoted { .. }) =>
+            {
+                on_edges(old, x)
+            }
+            ServerLanes::Rows { ref rows, majority } => {
+                // A grant or the end of a lock concerns the majority, unless this server's fault ends it.
+                let has_fault = run.service_faults.iter().any(|fault| {
+                    fault.server == server
+                        && !fault.affects_all_servers()
+                        && fault.span.from <= event.at
+                });
+                match kind {
+                    EventKind::LockEnded {
+                        reason: LockEndReason::Expired | LockEndReason::StateLost,
+                        ..
+                    } if has_fault => inside(rows[server.index()]),
+                    EventKind::Granted { .. } | EventKind::LockEnded { .. } => below(majority),
+                    _ => inside(rows[server.index()]),
+                }
+            }
+            ServerLanes::Strips { majority, .. } => below(majority),
+            // After the end of a lock, the marker would seem to belong to the next holder.
+            ServerLanes::Single if matches!(kind, EventKind::LockEnded { .. }) => {
+                on_edges(lanes.lock, x - HALF_SIDE)
+            }
+            ServerLanes::Single | ServerLanes::Failover { .. } => {
+                on_edges(lanes.holder_at(event.at), x)
+            }
+        },
+    }
 }

@@ -20,11 +20,12 @@ mod markers;
 mod options;
 mod parts;
 mod placement;
+mod plan;
 
 use drawing::Drawing;
 use frame::Frame;
 pub use handles::{Handle, HandleKind, HandlePosition, handles};
-pub use lanes::{Lane, Lanes, StorageLanes};
+pub use lanes::{Lane, Lanes, ServerLanes, StorageLanes};
 use locksim_analysis::Run;
 pub use markers::StepMarker;
 pub use options::{ComparedRun, DrawOptions, Layout};
@@ -68,28 +69,17 @@ pub fn axis(runs: &[&Run], width: f64, layout: Layout) -> TimeAxis {
 /// Draws a run and its comparison run, if any. The comparison appears as a second storage lane if
 /// only storage differs, and otherwise as a second diagram on the same axis.
 pub fn draw(run: &Run, options: &DrawOptions) -> Diagram {
-    draw_with(run, options, Overlays::ALL)
+    draw_with(run, options, parts::overlays)
 }
 
 /// Draws the same as [`draw`] for `options` without a playhead or a drag. The page's first paint
 /// uses it, so that it does not have to wait for the code of the [`Overlays`].
 pub(crate) fn draw_still(run: &Run, options: &DrawOptions) -> Diagram {
-    draw_with(run, options, Overlays::NONE)
+    draw_with(run, options, |_| Drawing::default())
 }
 
-/// The parts of a diagram that only playback, a quiz or a drag shows.
-#[derive(Clone, Copy)]
-struct Overlays {
-    in_lanes: fn(&Frame) -> Drawing,
-    on_axis: fn(&Frame) -> Drawing,
-}
-
-impl Overlays {
-    const NONE: Overlays =
-        Overlays { in_lanes: |_| Drawing::default(), on_axis: |_| Drawing::default() };
-    const ALL: Overlays =
-        Overlays { in_lanes: parts::lane_overlays, on_axis: parts::axis_overlays };
-}
+/// Draws the parts that only playback, a quiz or a drag shows.
+type Overlays = fn(&Frame) -> Drawing;
 
 fn draw_with(run: &Run, options: &DrawOptions, overlays: Overlays) -> Diagram {
     match options.compared.filter(|other| !has_same_client_behavior(run, &other.run)) {
@@ -107,10 +97,9 @@ fn draw_single_run(run: &Run, options: &DrawOptions, overlays: Overlays) -> Diag
         &Frame { run, options, lanes: &lanes, storage: &lanes.storage, axis: &axis, left, right };
     let handle_positions = parts::handle_positions(frame);
     let drawing = parts::lanes(frame)
-        + (overlays.in_lanes)(frame)
         + parts::drag_handles(frame, &handle_positions)
-        + (parts::time_axis(frame) + (overlays.on_axis)(frame))
-            .deferred(drawing::Priority::Optional);
+        + parts::time_axis(frame)
+        + overlays(frame);
     let PlacedDrawing { shapes, markers } = place(frame, drawing);
     let (width, height) = (options.width, lanes.height);
     Diagram { width, height, shapes, axis, axis_left: left, lanes, handle_positions, markers }

@@ -5,7 +5,7 @@ use locksim_analysis::sort::CompactSort as _;
 use super::drawing::{Candidate, Drawing, Element, Layer, Priority, round_rect, text};
 use super::frame::Frame;
 use super::icons;
-use super::label::{Icon, Label, Visibility};
+use super::label::{Label, Visibility};
 use super::markers::StepMarker;
 use crate::diagram::collision::{FreeSpace, LabelConstraints, ObstacleKind, PlacedLabel};
 use crate::diagram::geometry::{Point, Rect, Size};
@@ -23,13 +23,14 @@ pub struct PlacedDrawing {
 /// Places the markers and then the requests of `drawing` by priority, omitting any that do not fit.
 pub fn place(frame: &Frame, drawing: Drawing) -> PlacedDrawing {
     let mut pass = PlacementPass::default();
-    pass.add(frame, drawing);
+    pass.add(drawing);
     let markers = pass.place_markers(frame);
     let mut requests = std::mem::take(&mut pass.requests);
     requests.compact_sort_by_key(|(priority, _)| *priority);
     for (_, candidates) in requests {
         pass.meet(frame, candidates);
     }
+    debug_assert!(pass.requests.is_empty(), "a candidate contains a request");
     PlacedDrawing { shapes: pass.layers.into_iter().flatten().collect(), markers }
 }
 
@@ -41,12 +42,11 @@ struct PlacementPass {
 }
 
 impl PlacementPass {
-    fn add(&mut self, frame: &Frame, drawing: Drawing) {
+    fn add(&mut self, drawing: Drawing) {
         for element in drawing.elements {
             match element {
                 Element::Shape(layer, shape) => self.layers[layer as usize].push(shape),
                 Element::Obstacle(area, kind) => self.space.reserve(area, kind),
-                Element::Request(Priority::Immediate, candidates) => self.meet(frame, candidates),
                 Element::Request(priority, candidates) => {
                     self.requests.push((priority, candidates))
                 }
@@ -60,15 +60,12 @@ impl PlacementPass {
                 let placed = self.space.place(&label.texts, &label.constraints)?;
                 Some(placed_label(frame, &label, &placed).into())
             }
-            Candidate::Callout(label, draw) => {
-                Some(draw(&self.space.place(&label.texts, &label.constraints)?))
-            }
             Candidate::Fixed { area, avoids, drawing } => {
                 self.space.is_free(area, avoids).then_some(drawing)
             }
             Candidate::Fallback(drawing) => Some(drawing),
         });
-        self.add(frame, chosen.into());
+        self.add(chosen.into());
     }
 
     /// Reserves the space of every step's marker, and draws those that playback has reached.
@@ -108,11 +105,8 @@ fn placed_label(frame: &Frame, label: &Label, placed: &PlacedLabel) -> Option<Dr
         let area = Rect::sized(Point::new(placed.x - 4.0, y - size.height / 2.0), size);
         round_rect(Layer::Text, area, 3.0, Style::fill(color))
     });
-    let icon = label.icon.map(|icon| match icon {
-        Icon::Snowflake(client) => icons::snowflake(Point::new(placed.x + 7.0, y), client),
-        Icon::Lost => icons::octagon(Point::new(placed.x + 9.0, y)),
-        Icon::Late => icons::warning(Point::new(placed.x + 9.0, y)),
-    });
+    let icon =
+        label.snowflake.map(|client| icons::snowflake(Point::new(placed.x + 7.0, y), client));
     let content = Text { is_bold, ..Text::new(content, start, font_size, label.color) };
     Some(Drawing::from(background) + text(Layer::Text, content) + icon)
 }

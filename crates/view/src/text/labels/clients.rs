@@ -1,23 +1,21 @@
 //! Labels for the client lanes.
 
+use locksim_analysis::Run;
 use locksim_analysis::run::{
-    ClientAttempt, ClockChange, DelayedMessage, HolderActivity, Interval, NEVER, RenewalFailure,
-    StaleHolderReason,
+    ClientAttempt, ClockChange, DelayedMessage, HolderActivity, Interval, NEVER, StaleHolderReason,
 };
-use locksim_model::event::AbortReason;
-use locksim_model::{ClientId, Duration, ServiceKind, Setup};
+use locksim_model::event::{AbortReason, LockEndReason, MessageTopic};
+use locksim_model::fault::ClockDirection;
+use locksim_model::{ClientId, Duration, Setup};
 use locksim_params::{Keyword, PauseMeaning};
 
 use super::{LabelVariants, label_variants};
 use crate::text::faults::message_name;
-use crate::text::names::service_name;
 use crate::text::phrases::{format_approx, format_duration};
 
 /// Labels a client that never acquires the lock.
-pub fn blocked_client(is_partitioned: bool, service: ServiceKind) -> LabelVariants {
-    let with_cause = is_partitioned
-        .then(|| format!("partitioned from {}, never acquires the lock", service_name(service)));
-    with_cause.into_iter().chain(label_variants(["never acquires the lock", "blocked"])).collect()
+pub fn blocked_client() -> LabelVariants {
+    label_variants(["never acquires the lock", "blocked"])
 }
 
 /// Labels a waiting client. The label says how long the client waits if `duration` is known.
@@ -29,23 +27,26 @@ pub fn waiting_client(duration: Option<Duration>) -> LabelVariants {
         .collect()
 }
 
+/// Labels a job's timer that fires `skew` after that of the first client.
+pub fn late_timer(skew: Duration) -> LabelVariants {
+    let skew = format_duration(skew);
+    vec![
+        format!("its timer fires {skew} late"),
+        format!("timer {skew} late"),
+        format!("{skew} late"),
+    ]
+}
+
 /// Labels a paused client.
 pub fn paused_client(duration: Duration) -> LabelVariants {
     vec![format!("paused for {}", format_duration(duration)), "paused".into(), "pause".into()]
 }
 
 /// Labels what a client is doing while it holds the lock.
-pub fn holder_activity(activity: HolderActivity, service: ServiceKind) -> LabelVariants {
-    let service = service_name(service);
+pub fn holder_activity(activity: HolderActivity) -> LabelVariants {
     match activity {
-        HolderActivity::Job(period) => vec![format!("job {period}"), period.to_string()],
+        HolderActivity::Job(period) => vec![format!("job {period}")],
         HolderActivity::Leading => label_variants(["leads"]),
-        HolderActivity::Partitioned => vec![
-            format!("still working, partitioned from {service}"),
-            format!("partitioned from {service}"),
-            "partitioned".into(),
-            "isolated".into(),
-        ],
         HolderActivity::AwaitingReply => label_variants(["waits for a reply", "waits"]),
         HolderActivity::Working(Some(work)) => {
             vec![format!("works for {}", format_duration(work)), "works".into()]
@@ -58,7 +59,7 @@ pub fn holder_activity(activity: HolderActivity, service: ServiceKind) -> LabelV
 pub fn stale_holder(reason: StaleHolderReason) -> LabelVariants {
     match reason {
         StaleHolderReason::OldPrimary => {
-            label_variants(["holds it only on the old primary", "on old primary", "has no lock"])
+            label_variants(["holds it only on the old primary", "on old primary"])
         }
         StaleHolderReason::SharedConnection => {
             label_variants(["its connection is shared", "shared"])
@@ -70,9 +71,21 @@ pub fn stale_holder(reason: StaleHolderReason) -> LabelVariants {
             "thinks it still holds the lock",
             "thinks it holds the lock",
             "thinks it holds it",
-            "unaware",
         ]),
     }
+}
+
+/// Returns the variants of [`stale_holder`] for a label outside the client's bar.
+pub fn stale_holder_with_subject(client: ClientId, reason: StaleHolderReason) -> LabelVariants {
+    if reason == StaleHolderReason::SharedConnection {
+        return vec![format!("{client}’s connection is shared")];
+    }
+    stale_holder(reason).iter().map(|belief| format!("{client} {belief}")).collect()
+}
+
+/// Labels a client that has lost the lock, if there is no room for what it believes.
+pub fn lock_lost() -> LabelVariants {
+    label_variants(["lock lost", "no lock"])
 }
 
 /// Labels a delayed or lost message.
@@ -87,30 +100,53 @@ pub fn delayed_message(client: ClientId, delayed: &DelayedMessage, setup: &Setup
     }
 }
 
-/// Labels a renewal that does not extend the lease.
-pub fn failed_renewal(cause: RenewalFailure) -> LabelVariants {
-    match cause {
-        RenewalFailure::ServiceUnavailable => label_variants(["renewal fails"]),
-        RenewalFailure::ClientPaused => label_variants(["missed renewal", "no renewal"]),
-    }
+/// Labels a renewal that a paused holder cannot send.
+pub fn missed_renewal() -> LabelVariants {
+    label_variants(["missed renewal", "no renewal"])
 }
 
 /// Labels a change to a client's clock.
 pub fn clock_change(client: ClientId, clock: &ClockChange) -> LabelVariants {
     let direction = clock.direction.keyword();
-    let set = format!("clock set {direction}");
-    vec![format!("{}’s {set} by {}", client, format_duration(clock.by)), set]
+    let (by, sign) = (
+        format_duration(clock.by),
+        if clock.direction == ClockDirection::Forward { '+' } else { '-' },
+    );
+    vec![
+        format!("{client}’s clock is set {direction} by {by}"),
+        format!("{client}’s clock: {sign}{by}"),
+        format!("clock {sign}{by}"),
+        format!("{sign}{by}"),
+    ]
 }
 
 /// Labels a client that crashes or shuts down.
-pub fn client_exit(client: &ClientAttempt) -> LabelVariants {
+pub fn client_exit(run: &Run, client: &ClientAttempt) -> LabelVariants {
     let what = if client.crashed_at.is_some() { "crashes" } else { "shuts down" };
-    vec![format!("{} {what}", client.id), what.into()]
+    let exit = format!("{} {what}", client.id);
+    let keeps_lock = client.shut_down_at.is_some()
+        && client.released_at.or(client.lock_lost_at).is_none()
+        && client
+            .tenure
+            .is_some_and(|index| run.tenures[index].end_reason == Some(LockEndReason::Expired));
+    let kept = keeps_lock
+        .then(|| [format!("{exit} without releasing the lock"), format!("{exit}, no release")]);
+    kept.into_iter().flatten().chain([exit, what.into()]).collect()
 }
 
 /// Labels the point at which a client stops its work, or stops waiting for the lock.
-pub fn abort(reason: AbortReason) -> LabelVariants {
+pub fn abort(run: &Run, client: &ClientAttempt, reason: AbortReason) -> LabelVariants {
+    let confirmed_at = client.renewals.last().copied().or(client.acquired_at);
+    let cannot_renew = run.setup().profile().has_lease()
+        && client.lock_lost_at.is_none()
+        && run.lost_messages(client.id).any(|streak| {
+            (streak.header.attempt, streak.header.topic) == (client.number, MessageTopic::Renewal)
+                && Some(streak.last) >= confirmed_at
+        });
     match reason {
+        AbortReason::SteppedDown if cannot_renew => {
+            label_variants(["cannot renew, so steps down", "steps down"])
+        }
         AbortReason::SteppedDown => label_variants(["steps down"]),
         _ if reason.was_waiting() => label_variants(["gives up"]),
         _ => label_variants(["aborts"]),
@@ -121,7 +157,7 @@ pub fn abort(reason: AbortReason) -> LabelVariants {
 pub fn drag_hint(meaning: Option<PauseMeaning>) -> LabelVariants {
     let specific =
         (meaning == Some(PauseMeaning::Pause)).then(|| "drag to change the pause".into());
-    specific.into_iter().chain(label_variants(["drag to change", "drag"])).collect()
+    specific.into_iter().chain(label_variants(["drag to change"])).collect()
 }
 
 /// Labels a client whose work hangs.
@@ -207,11 +243,12 @@ pub fn leaked_lock() -> LabelVariants {
     ])
 }
 
-/// Labels a successful lease check before a write.
-pub fn check_passed(client: ClientId) -> LabelVariants {
+/// Labels a successful check of the lock before a write.
+pub fn check_passed(client: ClientId, setup: &Setup) -> LabelVariants {
+    let what = if setup.profile().has_lease() { "lease" } else { "lock" };
     vec![
-        format!("{client} checks its lease: still valid"),
-        "lease still valid".into(),
+        format!("{client} checks its {what}: still valid"),
+        format!("{what} still valid"),
         "checked".into(),
     ]
 }

@@ -1,29 +1,22 @@
 //! Labels for the lanes of the two servers in a failover.
 
 use locksim_analysis::run::{Failover, FailoverEffect};
-use locksim_model::{ClientId, Duration, ServiceKind};
+use locksim_model::{ClientId, Duration};
 
 use super::{LabelVariants, label_variants};
-use crate::text::names::server_software_name;
 
-/// Returns the names of the row that fails and of the row that takes over, from the longest pair to
-/// the shortest.
-pub fn failover_rows(failover: &Failover, service: ServiceKind) -> Vec<[String; 2]> {
-    let named = |role| format!("{} {role}", server_software_name(service));
-    match failover.is_election {
-        true => vec![
-            [named("leader"), "rest of cluster".into()],
-            ["leader", "rest of cluster"].map(String::from),
-            ["Leader", "Others"].map(String::from),
-        ],
-        false => vec![["primary", "replica"].map(named), ["Primary", "Replica"].map(String::from)],
-    }
+/// Returns the names of the lane that fails and of the lane that takes over.
+pub fn failover_roles(failover: &Failover) -> [&'static str; 2] {
+    if failover.is_election { ["Leader", "Followers"] } else { ["Primary", "Replica"] }
 }
 
 /// Labels the message that copies the holder's lock to the server that takes over.
 pub fn replication(failover: &Failover) -> LabelVariants {
     match failover.holder {
         None => Vec::new(),
+        Some(_) if failover.replication_lag.is_none() => {
+            label_variants(["locks are never replicated"])
+        }
         Some((_, FailoverEffect::NotReplicated)) => {
             label_variants(["the copy never reaches the replica", "the copy never arrives"])
         }
@@ -44,10 +37,9 @@ pub fn magnified(duration: Duration) -> LabelVariants {
 pub fn failed_server(failover: &Failover) -> LabelVariants {
     let mut variants = match failover.holder {
         None => Vec::new(),
-        Some((client, _)) if failover.replication_lag.is_none() => vec![
-            format!("fails with {client}’s lock, which is never replicated"),
-            format!("fails with {client}’s lock"),
-        ],
+        Some((client, _)) if failover.replication_lag.is_none() => {
+            vec![format!("fails with {client}’s lock")]
+        }
         Some((client, FailoverEffect::Preserved)) => vec![
             format!("fails after replicating {client}’s lock"),
             format!("fails; {client}’s lock is replicated"),
@@ -76,8 +68,11 @@ pub fn old_primary(client: ClientId) -> LabelVariants {
 
 /// Labels a replica that takes over without the lock of `client`.
 pub fn missing_lock(client: ClientId) -> LabelVariants {
-    let specific =
-        [format!("takes over without {client}’s lock"), format!("lacks {client}’s lock")];
+    let specific = [
+        format!("takes over without {client}’s lock"),
+        "promoted, no lock".into(),
+        format!("lacks {client}’s lock"),
+    ];
     specific.into_iter().chain(label_variants(["no lock", "empty"])).collect()
 }
 
@@ -86,21 +81,8 @@ pub fn missing_lock(client: ClientId) -> LabelVariants {
 /// `is_election` means that the row stands for the other servers while they elect a leader.
 pub fn replicated_lock(client: ClientId, is_election: bool) -> LabelVariants {
     let election = is_election.then(|| {
-        [format!("keeps {client}’s lock and elects a new leader"), format!("keeps {client}’s lock")]
+        [format!("keep {client}’s lock and elect a new leader"), format!("keep {client}’s lock")]
     });
-    let others = [format!("has {client}’s lock"), format!("{client}’s lock"), client.to_string()];
+    let others = [format!("copy of {client}’s lock"), format!("{client}’s lock")];
     election.into_iter().flatten().chain(others).collect()
-}
-
-/// Labels the first tenure that a new primary grants after it has lost a lock. `holder` has the
-/// tenure's ordinary variants.
-pub fn grant_after_failover(holder: LabelVariants) -> LabelVariants {
-    let longest = holder.first().map(|text| {
-        [
-            format!("as the new primary, grants the lock to {text}"),
-            format!("grants the lock to {text}"),
-            format!("grants it to {text}"),
-        ]
-    });
-    longest.into_iter().flatten().chain(holder).collect()
 }

@@ -2,7 +2,11 @@
 
 use locksim_analysis::Run;
 use locksim_analysis::run::{NEVER, Overlap, ServiceFault, ServiceFaultKind, Tenure};
-use locksim_model::{ClientId, Duration, WorkloadKind};
+use locksim_model::causes::{EndingFault, FailedMessages};
+use locksim_model::event::{LockEndReason, MessageTopic};
+use locksim_model::fact::LeaseOrigin;
+use locksim_model::protocol::Protocol;
+use locksim_model::{ClientId, Duration, Route, WorkloadKind};
 
 use super::{LabelVariants, label_variants};
 use crate::text::names::{backend_name, join_clients, server_name, service_name};
@@ -15,14 +19,10 @@ pub fn lock_delay(duration: Duration) -> LabelVariants {
         format!("{duration} lock-delay: nobody can acquire it"),
         format!("{duration} lock-delay"),
         "lock-delay".into(),
-        "delay".into(),
     ]
 }
 
 /// Labels the interval in which a client holds the lock and renews it `renewals` times.
-///
-/// Shorter variants drop the lease duration first, because the summary above the diagram also shows
-/// it.
 pub fn tenure(run: &Run, tenure: &Tenure, renewals: usize) -> LabelVariants {
     let client = tenure.client;
     let token = run.checked_token(tenure).map(|token| format!("token {token}"));
@@ -35,11 +35,17 @@ pub fn tenure(run: &Run, tenure: &Tenure, renewals: usize) -> LabelVariants {
         _ => variants.push(format!("{full}, renewed {renewals} times")),
     }
     if renewals > 0 {
-        variants.push(format!("{client}, renewed"));
+        variants.extend([format!("{full}, renewed"), format!("{client}, renewed")]);
     }
-    variants.push(full);
+    variants.push(if full == client.to_string() { format!("{client}’s lock") } else { full });
     if let Some(token) = run.checked_token(tenure) {
         variants.extend([format!("{client}, token {token}"), format!("{client}, {token}")]);
+    }
+    if let Some(lease) = run.setup().profile().lease()
+        && tenure.end_reason == Some(LockEndReason::Expired)
+        && tenure.ending_fault().is_none()
+    {
+        variants.push(format!("{client}, {}", format_duration(lease)));
     }
     variants.push(client.to_string());
     variants
@@ -58,7 +64,15 @@ pub fn service_fault(run: &Run, fault: &ServiceFault) -> LabelVariants {
         _ => String::new(),
     };
 
+    let is_immune = !matches!(run.setup().profile().protocol, Protocol::Keys(_))
+        && run.tenure_at(fault.span.from).is_some_and(|tenure| tenure.end.is_some());
     match fault.kind {
+        ServiceFaultKind::ClockJumped if is_immune => vec![
+            format!("the wall clock on {server} jumps ahead, but the lock does not use it"),
+            "the lock ignores a wall-clock jump".into(),
+            "clock jumps: no effect".into(),
+            "clock jumps".into(),
+        ],
         ServiceFaultKind::ClockJumped => vec![
             format!("the clock on {server} jumps ahead{effect}"),
             format!("clock jumps{effect}"),
@@ -101,7 +115,12 @@ pub fn service_fault(run: &Run, fault: &ServiceFault) -> LabelVariants {
             format!("{backend} is down"),
             "down".into(),
         ],
-        ServiceFaultKind::Revoked => label_variants(["the lock is revoked", "revoked"]),
+        ServiceFaultKind::Revoked => vec![
+            displaced.map_or("the lock is revoked".into(), |holder| {
+                format!("{holder}’s lock is revoked")
+            }),
+            "revoked".into(),
+        ],
         ServiceFaultKind::Restarted => vec![
             format!("{server} restarts empty{effect}"),
             format!("{server} restarts empty"),
@@ -128,9 +147,9 @@ pub fn overlap(overlap: &Overlap, run: &Run) -> LabelVariants {
     ]
 }
 
-/// Labels a server that a client cannot reach.
-pub fn unreachable_server(id: ClientId) -> LabelVariants {
-    vec![format!("{id} cannot reach it"), format!("{id} isolated")]
+/// Labels the time in which the lock is free, but `waiter` has not asked for it again yet.
+pub fn free_until_poll(waiter: ClientId) -> LabelVariants {
+    vec![format!("free until {waiter} polls again"), format!("until {waiter} polls")]
 }
 
 /// Labels a lock key that a client has set on one server.
@@ -143,23 +162,64 @@ pub fn server_key(client: ClientId) -> LabelVariants {
 ///
 /// Every variant names the client, because the label can follow the bar of a later holder.
 pub fn unused_lease(client: ClientId, shows_deadline: bool) -> LabelVariants {
-    let deadline = shows_deadline.then(|| format!("{client}’s lease would expire here"));
-    let others = [format!("{client}’s unused lease"), format!("{client}’s lease")];
-    deadline.into_iter().chain(others).collect()
+    if shows_deadline {
+        vec![
+            format!("{client}’s lease would expire here"),
+            format!("{client}’s unused lease"),
+            format!("{client}’s lease"),
+        ]
+    } else {
+        vec![
+            format!("{client}’s lease would expire later"),
+            format!("{client}’s unused lease"),
+            format!("{client}’s lease →"),
+        ]
+    }
 }
 
-/// Labels an outage, naming the holder if its lock survives.
-pub fn outage(run: &Run, fault: &ServiceFault) -> LabelVariants {
-    let is_kept = |tenure: &&Tenure| tenure.span.to >= fault.span.to && fault.span.to != NEVER;
-    let holder = run.tenure_at(fault.span.from).filter(is_kept).map(|tenure| tenure.client);
-    let kept =
-        holder.map(|it| [format!("down, but keeps {it}’s lock"), format!("keeps {it}’s lock")]);
-    kept.into_iter().flatten().chain(label_variants(["down"])).collect()
-}
-
-/// Labels the delay between the expiration of a lease and the service's removal of the lock.
-pub fn expiry_lag() -> LabelVariants {
-    label_variants(["expired, not yet removed", "expired"])
+/// Labels the end of a tenure, unless the label of a fault says why it ends.
+pub fn tenure_end(run: &Run, tenure: &Tenure) -> Option<LabelVariants> {
+    let is_lagging = run.multi_server_count().is_none()
+        && tenure.span.to.since(tenure.lease_expired_at) > run.setup().max_latency() * 2;
+    let is_lost_release = |streak: &FailedMessages| {
+        (streak.header.topic, streak.header.route)
+            == (MessageTopic::Release, Route::ToService(None))
+            && tenure.span.contains(streak.first)
+    };
+    Some(match (tenure.end_reason?, tenure.end?.fault) {
+        (LockEndReason::Expired, None) => {
+            let lease = format_duration(run.setup().profile().lease()?);
+            let longest = if is_lagging {
+                "expired, not yet removed".into()
+            } else {
+                format!("{lease} lease expired")
+            };
+            // The rows of a multi-server lock do not show its renewals.
+            let is_renewed = run.multi_server_count().is_some()
+                && matches!(tenure.end?.period?.lease.origin, LeaseOrigin::Renewal(_));
+            let longest =
+                if is_renewed { format!("expired {lease} after a renewal") } else { longest };
+            vec![longest, "expired".into()]
+        }
+        (LockEndReason::Expired, Some(_)) => label_variants(["expired early"]),
+        (LockEndReason::Released, _) if run.lost_messages(tenure.client).any(is_lost_release) => {
+            label_variants(["released on a retry", "released late"])
+        }
+        (LockEndReason::Released, _) => label_variants(["released"]),
+        (LockEndReason::StateLost, Some(EndingFault::Removal(fault)))
+            if run.trace.causes[fault].is_outage() =>
+        {
+            label_variants(["the lock is lost in the restart", "lock lost"])
+        }
+        (LockEndReason::Disconnected, _) => {
+            label_variants(["freed as the connection closes", "connection closes", "disconnected"])
+        }
+        (LockEndReason::Deleted { by }, _) => vec![format!("deleted by {by}"), "deleted".into()],
+        (
+            LockEndReason::Revoked | LockEndReason::StateLost | LockEndReason::ConnectionReused,
+            _,
+        ) => return None,
+    })
 }
 
 /// Returns the lease part of a holder's label, such as "5 s lease". Returns `None` if the diagram
@@ -180,6 +240,6 @@ pub fn work_overlap(overlap: &Overlap, workload: WorkloadKind) -> LabelVariants 
         format!("{count} {what} overlap for {duration}"),
         format!("{count} {what} overlap"),
         format!("{count} {what}"),
-        "overlap".into(),
+        format!("{} {what}", overlap.clients.len()),
     ]
 }

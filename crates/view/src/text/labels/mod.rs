@@ -3,6 +3,7 @@
 mod clients;
 mod failover;
 mod lock;
+mod network;
 mod state;
 mod storage;
 
@@ -10,6 +11,7 @@ pub use clients::*;
 pub use failover::*;
 pub use lock::*;
 use locksim_model::WorkloadKind;
+pub use network::*;
 pub use state::*;
 pub use storage::{rejected_write, *};
 

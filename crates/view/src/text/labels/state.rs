@@ -21,8 +21,17 @@ pub fn deciding_state(state: DecidingState, setup: &Setup) -> LabelVariants {
     let servers = setup.servers();
     match state {
         DecidingState::NoToken => label_variants(["no token yet", "none"]),
-        DecidingState::HighestToken(token, _) => vec![format!("token {token}"), token.to_string()],
-        DecidingState::Version(version, _) => vec![format!("v{version}")],
+        DecidingState::HighestToken(token, client) => vec![
+            format!("token {token}, from {client}"),
+            format!("{token}, from {client}"),
+            token.to_string(),
+        ],
+        DecidingState::Version(version, None) => vec![format!("v{version}")],
+        DecidingState::Version(version, Some(writer)) => vec![
+            format!("v{version}, written by {writer}"),
+            format!("v{version} by {writer}"),
+            format!("v{version}"),
+        ],
         DecidingState::NoKeys => label_variants(["nobody"]),
         DecidingState::Minority(client, count) => vec![
             format!("nobody: {client} has only {count} of {servers}"),

@@ -1,7 +1,7 @@
 //! Labels for the storage lane.
 
 use locksim_analysis::run::{RejectedWrite, ScheduledJob, StorageRead};
-use locksim_model::event::{Period, RejectReason, Version, Write};
+use locksim_model::event::{Period, RejectReason, Write};
 use locksim_model::{ClientId, Duration, Setup, StorageCheckKind, WorkloadKind};
 use locksim_params::{PauseMeaning, Resolved};
 
@@ -10,9 +10,10 @@ use crate::Resource;
 use crate::text::names::service_name;
 use crate::text::phrases::{describe_lines, format_approx, format_times, join_possessives};
 
-/// Labels a client that skips a job.
-pub fn skipped_job() -> LabelVariants {
-    label_variants(["skips"])
+/// Labels a client that skips a job, with the holder that is the reason, if any.
+pub fn skipped_job(holder: Option<ClientId>) -> LabelVariants {
+    let reason = holder.map(|holder| format!("skips: {holder} holds the lock"));
+    reason.into_iter().chain(label_variants(["skips"])).collect()
 }
 
 /// Labels the time at which a scheduled job is due. `omitted` lists the later jobs that the diagram
@@ -90,20 +91,23 @@ pub fn slow_write(client: ClientId, delay: Duration) -> LabelVariants {
     ]
 }
 
-/// Labels a read with its result. The label also names the read's fencing token, unless the diagram
-/// already shows it.
-pub fn read(read: &StorageRead, is_token_shown: bool) -> LabelVariants {
-    let StorageRead { client, authors, version, token, .. } = read;
+/// Labels a read with its result.
+pub fn read(read: &StorageRead) -> LabelVariants {
+    let StorageRead { client, authors, version, .. } = read;
     let found = if authors.is_empty() { "empty".into() } else { describe_lines(authors) };
-    let version = version.map(|it| format!(" v{it}")).unwrap_or_default();
-    let token = token.filter(|_| !is_token_shown).map(|it| format!(" with {it}"));
-    let action = format!("{client} reads{version}{}", token.unwrap_or_default());
+    let version = version.map(|version| format!(" v{version}")).unwrap_or_default();
+    let action = format!("{client} reads{version}");
     vec![format!("{action}: {found}"), action]
+}
+
+/// Labels an email with its sender.
+pub fn email(sender: ClientId) -> LabelVariants {
+    vec![format!("{sender}’s email"), format!("from {sender}"), sender.to_string()]
 }
 
 /// Labels consecutive writes by one leader.
 pub fn leader_writes(client: ClientId) -> LabelVariants {
-    vec![format!("{client}’s writes"), client.to_string()]
+    vec![format!("written by {client}"), format!("by {client}"), client.to_string()]
 }
 
 /// Labels interleaved writes by several leaders, each of which overwrites the previous write
@@ -112,20 +116,25 @@ pub fn conflicting_writes() -> LabelVariants {
     label_variants(["they overwrite each other", "both overwrite", "both write", "both"])
 }
 
-/// Labels the line of text that a client added to the shared file. `is_only_line` means that the
-/// file contains nothing else. `version` is the file's version, with compare-and-set.
-pub fn file_line(author: ClientId, is_only_line: bool, version: Option<Version>) -> LabelVariants {
-    match version {
-        Some(version) => vec![
-            format!("{author}’s line, v{version}"),
-            format!("{author}, v{version}"),
-            author.to_string(),
-        ],
-        None if is_only_line => {
-            vec![format!("{author}’s line only"), format!("{author} only"), author.to_string()]
-        }
-        None => vec![format!("{author}’s line"), author.to_string()],
+/// Labels the line of text that a client added to the shared file. `is_only_line` means that it has
+/// replaced all others.
+pub fn file_line(author: ClientId, is_only_line: bool) -> LabelVariants {
+    if is_only_line {
+        vec![format!("{author}’s line only"), format!("{author} only"), author.to_string()]
+    } else {
+        vec![format!("{author}’s line"), author.to_string()]
     }
+}
+
+/// Labels a file that has the lines of all `count` clients.
+pub fn lines_kept(count: usize) -> LabelVariants {
+    let all = if count == 2 { "both" } else { "all" };
+    vec![format!("{all} writes are kept"), format!("{all} kept")]
+}
+
+/// Labels the frame around the time in which no email arrives.
+pub fn no_email() -> LabelVariants {
+    label_variants(["no email arrives", "no email"])
 }
 
 /// Labels a late write that overwrites nothing.
@@ -143,7 +152,6 @@ pub fn lost_update(victims: &[ClientId], writer: ClientId) -> LabelVariants {
         [one] => {
             vec![
                 format!("{one}’s write is lost: {writer} never read it"),
-                format!("{writer} never read {one}’s line"),
                 format!("{one}’s write is lost"),
                 format!("{one}’s write lost"),
                 "lost".into(),
@@ -164,13 +172,16 @@ pub fn lost_update(victims: &[ClientId], writer: ClientId) -> LabelVariants {
     }
 }
 
-/// Labels a rejected write with the reason for the rejection.
+/// Labels a rejected write with the reason for the rejection. Only the last variant has none.
 pub fn rejected_write(setup: &Setup, rejection: &RejectedWrite) -> LabelVariants {
     let client = rejection.write.client;
     let service = service_name(setup.service.kind());
     let mut variants = match rejection.reason {
         RejectReason::StaleToken { highest } => match rejection.write.token {
-            Some(token) => vec![format!("Rejected: {token} is below {highest}")],
+            Some(token) => vec![
+                format!("Rejected: {client}’s token {token} is below {highest}"),
+                format!("Rejected: {token} is below {highest}"),
+            ],
             None => vec!["Rejected: no token".into()],
         },
         RejectReason::VersionMismatch { stored } => vec![
@@ -189,7 +200,7 @@ pub fn rejected_write(setup: &Setup, rejection: &RejectedWrite) -> LabelVariants
             vec![format!("Rejected: {service} says it is invalid")]
         }
     };
-    variants.extend([format!("{client}’s write is rejected"), "rejected".into(), "failed".into()]);
+    variants.push("rejected".into());
     variants
 }
 

@@ -1,16 +1,19 @@
 //! Tests of the diagram layout and the animation timing, using random runs.
 
 use locksim_analysis::Run;
-use locksim_model::{StorageCheckKind, Time};
+use locksim_model::event::Node;
+use locksim_model::{Duration, Event, EventKind, StorageCheckKind, Time};
 use locksim_params::Params;
 use locksim_test_support::{long_setups, mixed_setups, query_string, resolve_query, sample, sweep};
 use locksim_view::diagram;
 use locksim_view::diagram::{
-    ComparedRun, Diagram, DrawOptions, HandleKind, Layout, Scene, Shape, Story,
+    ColorRole, ComparedRun, Diagram, DrawOptions, HandleKind, Lane, Lanes, Layout, Point, Rect,
+    Scene, ServerLanes, Shape, Story, Text,
 };
 use locksim_view::text::{Verdict, VerdictStep, labels, step_log};
 
 use crate::support::layout::find_layout_defect;
+use crate::support::menus::menu_runs;
 use crate::support::verdict_of;
 
 /// The widths at which each run is drawn, in pixels, and the layout for each width.
@@ -58,7 +61,9 @@ fn check_layout(run: &Run, story: &Story, verdict: &Verdict) -> Result<(), Strin
             let now = playhead.map(|it| it.now);
             let defect = find_layout_defect(&diagram, now.is_none())
                 .or_else(|| find_marker_defect(run, options.steps, &diagram, now))
-                .or_else(|| find_row_defect(run, &diagram, now));
+                .or_else(|| find_row_defect(run, &diagram, now))
+                .or_else(|| find_cramped_label(&diagram))
+                .or_else(|| find_stray_icon(run, &diagram, now));
             if let Some(defect) = defect {
                 return Err(format!("{layout:?}, {width} px, at {now:?}: {defect}"));
             }
@@ -75,7 +80,8 @@ fn check_run(run: &Run) -> Result<(), String> {
 /// The farthest that other shapes may push a marker from its event in a random run, in pixels.
 const MAX_MARKER_DISTANCE: f64 = 80.0;
 
-/// Checks that exactly the steps that have happened by `now` have a marker, near their events.
+/// Checks that exactly the steps that have happened by `now` have a marker, near the time and at
+/// the lane of their events.
 fn find_marker_defect(
     run: &Run,
     steps: &[VerdictStep],
@@ -93,15 +99,117 @@ fn find_marker_defect(
             (Some(distance), true) if distance > MAX_MARKER_DISTANCE => {
                 Some(format!("marker {number} is {distance:.0} px from its event"))
             }
-            _ => None,
+            (None, false) => None,
+            (Some(_), true) => {
+                let area = marker?.area.inflated(2.5);
+                let touches = |lane: &Lane| lane.between(0.0, diagram.width).intersects(area);
+                (!lanes_of(&run.trace.events[step.event], diagram).iter().any(touches))
+                    .then(|| format!("marker {number} is not at the lane of its event"))
+            }
         }
+    })
+}
+
+/// Returns the lanes in which an event may be marked.
+fn lanes_of(event: &Event, Diagram { lanes, .. }: &Diagram) -> Vec<Lane> {
+    match (event.actor, event.kind, &lanes.servers) {
+        (
+            Node::Client(client),
+            EventKind::Partitioned { server, .. } | EventKind::PartitionHealed { server },
+            _,
+        ) => match server.and_then(|server| lanes.server(server)) {
+            Some(row) => vec![row, lanes.client(client)],
+            None => Vec::from_iter(lanes.partitions[client.index()]),
+        },
+        (Node::Client(client), ..) => vec![lanes.client(client)],
+        (Node::Storage, ..) => vec![lanes.storage.data],
+        (_, EventKind::OutageBegan { .. } | EventKind::OutageEnded, _) => {
+            Vec::from_iter(lanes.outage)
+        }
+        (
+            _,
+            EventKind::LeaderLost | EventKind::ReplicaPromoted { .. },
+            &ServerLanes::Failover { old, .. },
+        ) => vec![old],
+        (_, EventKind::Granted { .. }, _) => vec![lanes.holder_at(event.at)],
+        (
+            Node::Server(server),
+            EventKind::LockEnded { .. },
+            ServerLanes::Rows { rows, majority },
+        ) => vec![rows[server.index()], *majority],
+        (Node::Server(server), ..) => {
+            vec![lanes.server(server).unwrap_or(lanes.holder_at(event.at))]
+        }
+    }
+}
+
+/// The least space between the edge of a lane or bar and the em box of its label, in pixels.
+const MIN_PADDING: f64 = 2.5;
+
+/// Checks that no label touches the top or bottom edge of its lane, or of a client's bar or block.
+fn find_cramped_label(diagram: &Diagram) -> Option<String> {
+    let lanes =
+        diagram.lanes.all().into_iter().map(|lane| lane.between(diagram.axis_left, diagram.width));
+    let bars = diagram.shapes.iter().filter_map(|shape| match shape {
+        Shape::Polygon { corners, style }
+            if matches!(style.fill, Some(ColorRole::Client(..))) && style.stroke.is_some() =>
+        {
+            Some(bounds(corners))
+        }
+        _ => None,
+    });
+    let areas: Vec<Rect> = lanes.chain(bars).collect();
+    diagram.shapes.iter().find_map(|shape| {
+        // Markers, tokens and speech bubbles are centered in boxes of their own.
+        let Shape::Text(text @ Text { is_centered: false, .. }) = shape else { return None };
+        let (center, reach) = (text.bounds().center(), f64::from(text.size) / 2.0 + MIN_PADDING);
+        let is_too_thin = |area: &Rect| {
+            area.intersects(Rect::around(center, 0.0, 0.0))
+                && (center.y - reach < area.top || center.y + reach > area.bottom)
+        };
+        areas.iter().any(is_too_thin).then(|| format!("“{}” touches an edge", text.content))
+    })
+}
+
+fn bounds(points: &[Point]) -> Rect {
+    points.iter().fold(Rect::around(points[0], 0.0, 0.0), |area, &Point { x, y }| {
+        Rect::new(area.left.min(x), area.top.min(y), area.right.max(x), area.bottom.max(y))
+    })
+}
+
+/// Checks that every ring and cross touches the time of a fault, a failed message or a lease check,
+/// and every round token that of a read or write.
+fn find_stray_icon(run: &Run, diagram: &Diagram, now: Option<Time>) -> Option<String> {
+    let causes = &run.trace.causes;
+    let mut faults: Vec<Time> = causes.faults.iter().map(|fault| fault.span.from).collect();
+    faults.extend(causes.failed_messages.iter().flat_map(|streak| [streak.first, streak.last]));
+    faults.extend(run.attempts().flat_map(|attempt| &attempt.lease_checks));
+    let mut requests: Vec<Time> = run.arrivals().iter().map(|arrival| arrival.at).collect();
+    requests.extend(run.reads.iter().map(|read| read.served_at).chain(now));
+    diagram.shapes.windows(2).find_map(|shapes| {
+        let (area, times) = match shapes {
+            [Shape::Circle { center, radius, style }, _] if *radius > 4.0 => (
+                Rect::around(*center, *radius, *radius),
+                if style.fill == Some(ColorRole::Background) { &faults } else { &requests },
+            ),
+            [Shape::Line { points: falling, stroke }, Shape::Line { points: rising, .. }]
+                if stroke.width > 2.0 && bounds(falling) == bounds(rising) =>
+            {
+                (bounds(falling), &faults)
+            }
+            _ => return None,
+        };
+        let reach = area.left - 2.5..=area.right + 2.5;
+        let is_touched = |&at: &Time| reach.contains(&(diagram.axis_left + diagram.axis.x(at)));
+        (!times.iter().any(is_touched))
+            .then(|| format!("the icon at {area:?} is away from its time"))
     })
 }
 
 /// Checks that each label in a row of state is true wherever it stands, and is not ahead of `now`.
 fn find_row_defect(run: &Run, diagram: &Diagram, now: Option<Time>) -> Option<String> {
     let rows = [
-        (diagram.lanes.majority, Run::majority_states as fn(&Run) -> _),
+        (diagram.lanes.majority(), Run::majority_states as fn(&Run) -> _),
         (diagram.lanes.storage.state, Run::storage_states),
     ];
     rows.into_iter().find_map(|(row, states)| {
@@ -155,6 +263,45 @@ fn random_runs_play_in_8_to_14_seconds_without_layout_defects() {
 fn marker_stays_near_its_event_if_skipped_jobs_fill_every_row() {
     let query = "service=consul&workload=cron&scenario=hang&storage=fencing&every=1.565&hold=0.657374&clients=5";
     assert_eq!(check_run(&Run::of(&resolve_query(query))), Ok(()));
+}
+
+#[test]
+fn menu_runs_have_no_layout_defects() {
+    for run in menu_runs() {
+        assert_eq!(check_run(&run), Ok(()), "{}", run.resolved.print());
+    }
+}
+
+#[test]
+fn marker_covers_no_token_if_tokens_crowd_storage() {
+    for query in [
+        "scenario=custom&storage=fencing&fence-reads=on&renew=off&retry-work=on&work=7.887&clients=5\
+         &seed=1066318975&faults=back:E:read~1:4.910516&lock-delay=0&db-time=on&token=incr\
+         &release=naive&clock=slew&slew=83333&sequencer=checked&restart=delayed",
+        "service=zookeeper&scenario=custom&storage=fencing&fence-reads=on&lease=7&renew=off\
+         &retry-work=on&work=11.688&clients=3&jitter=38&seed=1051404082\
+         &faults=back:C:11.052768:12.75&slew=83333",
+    ] {
+        assert_eq!(check_run(&Run::of(&resolve_query(query))), Ok(()), "{query}");
+    }
+}
+
+#[test]
+fn no_duration_moves_lane_even_if_run_ends_before_its_fault() {
+    let late_faults = [
+        "service=kubernetes&scenario=custom&faults=crash:A:0.1,failover:service:4",
+        "service=redlock&scenario=custom&faults=crash:A:0.1,jump:redis3:4:1",
+    ]
+    .map(|query| *resolve_query(query).params());
+    let positions = |params: Params| {
+        let lanes =
+            Lanes::new(&Run::of(&params.resolve()), &DrawOptions::new(1_080.0, Layout::Wide));
+        (lanes.lock.top, lanes.outage, lanes.partitions, lanes.clients, lanes.height)
+    };
+    for params in sample(mixed_setups()).take(sweep::input_count(RUNS)).chain(late_faults) {
+        let short = Params { lease: Duration::from_secs(2), pause: Duration::ZERO, ..params };
+        assert_eq!(positions(short), positions(params), "{}", query_string(&params));
+    }
 }
 
 /// The number of random pairs of runs to check.
@@ -212,8 +359,15 @@ fn diagram_and_log_stay_small_for_long_runs() {
         "service=redlock&workload=cron&scenario=partition&lease=0.5&pause=0&abort=on&every=2.725071\
          &schedule=fixed-delay&jitter=270.804&max-wait=3",
     );
+    // Without any jitter, these fixed delays drift so that few periods are alike.
+    let drifting = resolve_query(
+        "service=shedlock&workload=cron&scenario=custom&lease=45506.208&pause=29704.325&check=on\
+         &retry-work=on&every=1&schedule=fixed-delay&renew-threshold=3.035&unlock=early&clients=5\
+         &faults=crash:A:acquired~1.709943&tick=0.1",
+    );
     for params in sample(long_setups()).take(sweep::input_count(60)).chain(
-        [restless, cyclic, flapping, wide_tokens, rivals, irregular].map(|run| *run.params()),
+        [restless, cyclic, flapping, wide_tokens, rivals, irregular, drifting]
+            .map(|run| *run.params()),
     ) {
         let (run, query) = (Run::of(&params.resolve()), query_string(&params));
         assert_eq!(check_run(&run), Ok(()), "{query}");

@@ -3,8 +3,8 @@
 use locksim_model::{Duration, StorageCheckKind, Time};
 use locksim_params::{Params, Query};
 use locksim_view::diagram::{
-    ColorRole, Diagram, HandleDrag, HandleKind, Placement, Point, Rect, Scene, SceneOptions, Shape,
-    Text, handles,
+    ColorRole, Diagram, HandleDrag, HandleKind, Lane, Placement, Point, Rect, Scene, SceneOptions,
+    ServerLanes, Shape, Text, handles,
 };
 
 use crate::support::layout::find_layout_defect;
@@ -66,7 +66,9 @@ fn fenced_read_shows_its_token_next_to_other_tokens() {
 fn label_after_outage_does_not_mention_earlier_renewals() {
     for width in WIDTHS {
         let diagram = draw("library=client-go&scenario=outage&pause=60", width);
-        let after_renewals = x_at(&diagram, 2_370)..x_at(&diagram, 87_000);
+        // A label at the start of the bar is indented by 8 px.
+        let after_renewals =
+            x_at(&diagram, 2_370).max(x_at(&diagram, 60) + 8.5)..x_at(&diagram, 87_000);
         let is_misplaced = |it: &&Text| after_renewals.contains(&it.at.x);
         assert!(!texts(&diagram, "renewed").iter().any(is_misplaced), "{width} px");
     }
@@ -105,9 +107,11 @@ fn leader_has_arrows_for_its_first_and_last_writes() {
 #[test]
 fn failed_renewal_is_labeled_where_it_is_due() {
     let diagram = draw(LEADER_OUTAGE, 1_080.0);
-    let labels = texts(&diagram, "renewal fails");
+    let labels = texts(&diagram, "A’s renewals are lost");
     assert_eq!(labels.len(), 1);
-    assert!((labels[0].at.x - x_at(&diagram, 5_000)).abs() < 30.0);
+    let due = x_at(&diagram, 5_000);
+    assert!((labels[0].bounds().left - 30.0..labels[0].bounds().right + 30.0).contains(&due));
+    assert!((crosses(&diagram)[0].x - due).abs() < 3.0);
 }
 
 #[test]
@@ -157,7 +161,7 @@ fn lease_overlap_keeps_meaningful_label_on_phone() {
 fn labels_do_not_cover_thin_server_strips() {
     for width in WIDTHS {
         let diagram = draw("service=redlock", width);
-        let majority = diagram.lanes.majority.expect("Redlock has a majority");
+        let majority = diagram.lanes.majority().expect("Redlock has a majority");
         let is_on_strips =
             |it: &&Text| it.at.x > diagram.axis_left && it.bounds().top < majority.top;
         assert!(!texts(&diagram, "").iter().any(is_on_strips), "{width} px");
@@ -169,14 +173,125 @@ fn labels_do_not_cover_thin_server_strips() {
 fn fault_label_does_not_cover_next_grant() {
     for width in WIDTHS {
         let diagram = draw(REDLOCK_CLOCK_JUMP, width);
-        let Rect { left, right, .. } = texts(&diagram, "jumps")[0].bounds();
-        assert!(right < x_at(&diagram, 270) || left > x_at(&diagram, 290), "{width} px");
+        // The line of the grant begins at the bottom of the lock lane.
+        assert!(
+            texts(&diagram, "jumps")[0].bounds().bottom < diagram.lanes.lock.bottom(),
+            "{width} px"
+        );
     }
 }
 
 #[test]
-fn server_lanes_add_little_height_on_phone() {
-    assert!(draw(REDLOCK_CLOCK_JUMP, 358.0).height < draw("", 358.0).height + 30.0);
+fn clock_jump_is_marked_in_full_lane_of_its_server() {
+    for width in WIDTHS {
+        let diagram = draw(REDLOCK_CLOCK_JUMP, width);
+        let ServerLanes::Rows { rows, .. } = &diagram.lanes.servers else { panic!("no rows") };
+        assert_eq!(diagram.markers[1].area.center().y, row_of_name(&diagram, "redis 3"));
+        assert_eq!(rows[2].height, diagram.lanes.clients[0].height);
+    }
+}
+
+/// Returns the y coordinate of a lane's name.
+fn row_of_name(diagram: &Diagram, name: &str) -> f64 {
+    texts(diagram, name).iter().find(|text| text.at.x == 0.0).expect("a lane has the name").at.y
+}
+
+/// Returns the centers of the red crosses.
+fn crosses(diagram: &Diagram) -> Vec<Point> {
+    let center = |shape: &Shape| match shape {
+        Shape::Line { points, stroke }
+            if stroke.color == ColorRole::Danger && points[0].x < points[1].x =>
+        {
+            Some(points[0].lerp(points[1], 0.5))
+        }
+        _ => None,
+    };
+    diagram.shapes.iter().filter_map(center).collect()
+}
+
+#[test]
+fn lost_renewals_end_in_labeled_band_between_client_and_service() {
+    for (query, cause) in [("scenario=partition", "partition"), (LEADER_OUTAGE, "is down")] {
+        for width in WIDTHS {
+            let diagram = draw(query, width);
+            let lanes = &diagram.lanes;
+            let band = lanes.partitions[0].or(lanes.outage).expect("there is a band");
+            assert!(lanes.lock.bottom() < band.top && band.bottom() < lanes.clients[0].top);
+            let crosses = crosses(&diagram);
+            assert!(!crosses.is_empty() && crosses.iter().all(|cross| cross.y == band.middle()));
+            assert_eq!(
+                texts(&diagram, cause).len() + texts(&diagram, "cannot reach").len(),
+                1,
+                "{query} at {width} px"
+            );
+            assert!(!texts(&diagram, "renewals").is_empty(), "{query} at {width} px");
+        }
+    }
+}
+
+#[test]
+fn rejected_token_stops_above_stored_value() {
+    for width in WIDTHS {
+        let diagram = draw("storage=fencing", width);
+        let token = texts(&diagram, "33")
+            .into_iter()
+            .find(|text| text.is_centered)
+            .expect("the write has a token");
+        assert!(token.at.y + diagram.lanes.sizes.token_radius < diagram.lanes.storage.data.top);
+    }
+}
+
+#[test]
+fn version_names_only_client_that_wrote_it() {
+    let diagram = draw("scenario=normal&storage=conditional", 1_080.0);
+    let labels: Vec<&str> =
+        texts(&diagram, "v2").iter().map(|text| text.content.as_str()).collect();
+    assert_eq!(labels, ["v2, written by B"]);
+}
+
+#[test]
+fn late_write_of_deposed_leader_has_arrow() {
+    for width in WIDTHS {
+        let query = "workload=leader&scenario=check-pause";
+        let (run, diagram) =
+            (Scene::of(&Query::parse(query).0, Placement::Page).run, draw(query, width));
+        let late = run.accepted_writes.iter().find(|write| write.is_late).expect("A writes late");
+        let tip =
+            Point::new(diagram.axis_left + diagram.axis.x(late.at), diagram.lanes.storage.data.top);
+        assert!(client_polygons(&diagram).any(|corners| corners.len() == 3 && corners[0] == tip));
+    }
+}
+
+#[test]
+fn holder_bar_of_menu_run_keeps_its_letter_if_wide_enough() {
+    for run in menu_runs().filter(|run| run.multi_server_count().is_none()) {
+        for width in WIDTHS {
+            let query = run.resolved.print();
+            let diagram = draw(&query, width);
+            let x = |at: Time| diagram.axis_left + diagram.axis.x(at);
+            for tenure in &run.tenures {
+                let (from, to) = (tenure.span.from, tenure.lease_expired_at);
+                // A letter takes 12 px, and a handle at either end up to 6.
+                let is_wide = diagram
+                    .axis
+                    .unbroken_ranges()
+                    .any(|range| x(range.1.min(to)) - x(range.0.max(from)) >= 24.0);
+                let bar = diagram.lanes.lock.between(x(from), x(to));
+                let has_letter = texts(&diagram, &tenure.client.to_string())
+                    .iter()
+                    .any(|text| text.bounds().intersects(bar));
+                assert!(has_letter || !is_wide, "{query} at {width} px: {tenure:?}");
+            }
+        }
+    }
+}
+
+/// Returns the lanes of the server that fails and of the one that takes over.
+fn failover_lanes(diagram: &Diagram) -> [Lane; 2] {
+    let ServerLanes::Failover { old, new, .. } = diagram.lanes.servers else {
+        panic!("no failover")
+    };
+    [old, new]
 }
 
 /// Returns the y coordinate of the only text that contains `part`.
@@ -190,15 +305,19 @@ fn row_of(diagram: &Diagram, part: &str) -> f64 {
 fn redis_failover_shows_replica_granting_lock_that_it_never_received() {
     let query = "service=redis&scenario=failover";
     let diagram = draw(query, 1_080.0);
-    let [primary, replica] = ["Redis primary", "Redis replica"].map(|name| row_of(&diagram, name));
+    let [primary, replica] = failover_lanes(&diagram).map(|lane| lane.middle());
     assert_eq!(row_of(&diagram, "fails before replicating A’s lock"), primary);
-    assert_eq!(row_of(&diagram, "lacks A’s lock"), replica);
-    assert_eq!(row_of(&diagram, "grants the lock to B"), replica);
+    assert_eq!(row_of(&diagram, "promoted, no lock"), replica);
+    assert_eq!(row_of(&diagram, "B’s lock"), replica);
     for width in WIDTHS {
         let diagram = draw(query, width);
         assert!(row_of(&diagram, "fails ") < row_of(&diagram, "the copy never"));
-        assert!(row_of(&diagram, "fails ") < row_of(&diagram, " to B"));
-        assert_eq!(diagram.height, draw("service=redis", width).height, "{width} px");
+        assert!(row_of(&diagram, "fails ") < row_of(&diagram, "B’s lock"));
+        assert_eq!(
+            failover_lanes(&diagram).map(|lane| lane.height),
+            [diagram.lanes.clients[0].height; 2],
+            "{width} px"
+        );
     }
 }
 
@@ -206,8 +325,7 @@ fn redis_failover_shows_replica_granting_lock_that_it_never_received() {
 fn etcd_failover_shows_that_rest_of_cluster_keeps_lock() {
     for width in WIDTHS {
         let diagram = draw("scenario=failover", width);
-        let name = if width < 600.0 { "Others" } else { "rest of cluster" };
-        let (row, failure) = (row_of(&diagram, name), x_at(&diagram, 40));
+        let (row, failure) = (failover_lanes(&diagram)[1].middle(), x_at(&diagram, 40));
         assert!(
             texts(&diagram, "A’s lock").iter().any(|it| it.at.y == row && it.at.x > failure),
             "{width} px"
@@ -296,8 +414,9 @@ fn markers_of_menu_runs_stand_at_their_events() {
 
 #[test]
 fn neither_fencing_nor_dragging_moves_lane() {
-    let positions =
-        |Diagram { lanes, height, .. }| (lanes.lock, lanes.clients, lanes.storage.data, height);
+    let positions = |Diagram { lanes, height, .. }| {
+        (lanes.lock, lanes.outage, lanes.partitions, lanes.clients, lanes.storage.data, height)
+    };
     for run in menu_runs().filter(|run| run.params().storage == StorageCheckKind::Unchecked) {
         let params = *run.params();
         for (placement, width) in [(Placement::Page, 1_080.0), (Placement::Embedded, 336.0)] {
@@ -337,7 +456,9 @@ fn holder_quiz_does_not_reveal_effect_of_failover() {
     let query = Query::parse("service=redis&scenario=failover&quiz=holder").0;
     let diagram =
         Scene::of(&query, Placement::Page).marked_or_quiz_diagram(query.view.quiz, 1_080.0);
-    assert!(["A’s lock", "cop"].iter().all(|part| texts(&diagram, part).is_empty()));
+    // Only the bar of A's tenure, which precedes the failover, may mention its lock.
+    assert!(texts(&diagram, "A’s lock").iter().all(|text| text.at.x < x_at(&diagram, 40)));
+    assert!(["no lock", "cop"].iter().all(|part| texts(&diagram, part).is_empty()));
 }
 
 #[test]
@@ -345,5 +466,33 @@ fn work_that_is_truncated_is_drawn_up_to_the_truncation() {
     for width in WIDTHS {
         let diagram = draw("scenario=overrun&pause=24h", width);
         assert!(diagram.axis.end() > Time::ZERO + Duration::from_secs(23 * 3_600), "{width} px");
+    }
+}
+
+#[test]
+fn faults_that_leave_no_gap_between_bars_are_labeled() {
+    for (query, label) in [
+        (
+            "service=redlock&scenario=custom&work=3&faults=partition:A-redis1:0.5:2",
+            "A cannot reach it",
+        ),
+        ("service=redis&scenario=outage&outage-mode=forget&lease=20", "lost in the restart"),
+    ] {
+        assert_eq!(texts(&draw(query, 1_080.0), label).len(), 1, "{query}");
+    }
+}
+
+#[test]
+fn quiz_does_not_say_what_becomes_of_lock() {
+    for (query, spoiler) in [
+        ("scenario=outage&quiz=stored~0.7", "remains"),
+        ("service=consul&scenario=crash&quiz=stored~10.5", "expired"),
+        ("scenario=clock-jump&quiz=holder", "A’s lease"),
+        ("service=redlock&scenario=clock-jump&quiz=holder", "gone"),
+    ] {
+        let parsed = Query::parse(query).0;
+        let diagram =
+            Scene::of(&parsed, Placement::Page).marked_or_quiz_diagram(parsed.view.quiz, 1_080.0);
+        assert!(texts(&diagram, spoiler).is_empty(), "{query}");
     }
 }

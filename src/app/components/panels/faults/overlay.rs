@@ -68,6 +68,17 @@ fn lane(timeline: TimelineState, node: Node) -> Option<Lane> {
     }
 }
 
+/// Returns the lane, band or row that shows the fault at `index`.
+fn fault_lane(timeline: TimelineState, editor: Editor, index: usize) -> Option<Lane> {
+    let fault = editor.times.with(|times| times.run().setup().faults.get(index).copied())?;
+    timeline
+        .frame()
+        .diagram
+        .lanes
+        .of_fault(&fault)
+        .or_else(|| lane(timeline, editor.fields(index)?.target))
+}
+
 /// Returns the pointer's distance from the left edge of the diagram, in pixels.
 fn pointer_x(event: &web_sys::MouseEvent) -> f64 {
     f64::from(event.client_x())
@@ -209,7 +220,7 @@ fn FaultBody(editor: Editor, index: usize) -> impl IntoView {
         let (fault, frame) = (fault.get()?, timeline.frame());
         let (left, right) =
             (x_at(&frame.diagram, fault.start?), x_at(&frame.diagram, fault.end()?));
-        let (width, Lane { top, height }) = (right - left, lane(timeline, fault.target)?);
+        let (width, Lane { top, height }) = (right - left, fault_lane(timeline, editor, index)?);
         Some(format!("left: {left}px; width: {width}px; top: {top}px; height: {height}px"))
     };
     // `offset` is the time from the start of the fault to the point where it was grabbed.
@@ -258,7 +269,7 @@ fn FaultEdge(editor: Editor, index: usize, is_end: bool) -> impl IntoView {
             true => x(at()?).max(x(fault.get()?.start?) + EDGE_WIDTH),
             false => x(at()?),
         };
-        let Lane { top, height } = lane(timeline, fault.get()?.target)?;
+        let Lane { top, height } = fault_lane(timeline, editor, index)?;
         Some(format!("left: {left}px; top: {top}px; height: {height}px"))
     };
     let label = move || {

@@ -4,19 +4,17 @@ use locksim_analysis::run::{ClientAttempt, HolderActivity, Interval, NEVER};
 use locksim_model::Time;
 
 use super::client_events::{ABORT_WIDTH, abort, client_events, skip};
-use crate::diagram::collision::{LabelAnchor, ObstacleKind};
+use crate::diagram::collision::LabelAnchor;
 use crate::diagram::geometry::{Point, Rect, Within as _};
 use crate::diagram::metrics::text_width;
 use crate::diagram::palette::{ColorRole, Shade};
 use crate::diagram::shape::{Stroke, Style};
 use crate::diagram::timeline::drawing::{
-    Drawing, Layer, Priority, dotted_line, first_label, horizontal, label, line, obstacle, rect,
-    round_rect, vertical,
+    Drawing, Layer, Priority, bar_label, dotted_line, first_label, label, line, rect, round_rect,
 };
 use crate::diagram::timeline::frame::Frame;
-use crate::diagram::timeline::label::{Icon, Label};
+use crate::diagram::timeline::label::{Label, SMALL_FONT_SIZE};
 use crate::diagram::timeline::lanes::Lane;
-use crate::diagram::timeline::options::Layout;
 use crate::text::labels;
 use crate::text::labels::BubbleKind;
 
@@ -25,6 +23,7 @@ pub fn clients(frame: &Frame) -> Drawing {
     let mut aborts = Vec::new();
     for client in frame.visible_attempts() {
         let lane = frame.lanes.client(client.id);
+        drawing += late_timer(frame, lane, client);
         drawing += wait(frame, lane, client);
         drawing += hold(frame, lane, client);
         for span in client.pauses.iter().filter(|span| frame.has_reached(span.from)) {
@@ -35,18 +34,29 @@ pub fn clients(frame: &Frame) -> Drawing {
             + skip(frame, lane, client)
             + activity(frame, lane, client)
             + belief(frame, lane, client)
-            + partitions(frame, lane, client)
             + client_events(frame, lane, client);
         if let Some((at, reason)) = client.aborted.filter(|&(at, _)| frame.has_reached(at)) {
             // A standby can abort thousands of times, so each position gets only one mark.
             let position = (client.id, (frame.x(at) / ABORT_WIDTH) as i32);
             if !aborts.contains(&position) {
                 aborts.push(position);
-                drawing += abort(frame, lane, at, reason);
+                drawing += abort(frame, lane, client, at, reason);
             }
         }
     }
     drawing
+}
+
+/// Says by how much a client's timer fires after the first one, if that lets it run the job.
+fn late_timer(frame: &Frame, lane: Lane, client: &ClientAttempt) -> Option<Drawing> {
+    let setup = frame.run.setup();
+    let skew = Interval { from: setup.first_start(), to: setup.clients[client.id].start };
+    client.period.and(client.acquired_at).filter(|_| client.started_at == Time::ZERO)?;
+    let (texts, area) = (labels::late_timer(skew.duration()), frame.area(lane, skew));
+    let late = Label::in_bar(frame, texts, area, ColorRole::Foreground)
+        .anchored(LabelAnchor::End(area.right))
+        .since(skew.to);
+    Some(bar_label(Priority::Fault, late.regular()))
 }
 
 /// Draws a dotted line while a client waits for the lock.
@@ -65,40 +75,33 @@ fn wait(frame: &Frame, lane: Lane, client: &ClientAttempt) -> Option<Drawing> {
     }
     let color = ColorRole::Client(client.id, Shade::Outline);
     let dots = dotted_line(from + 2.0, frame.visible_x(end) - 2.0, lane.middle(), color);
-    // Only a magnified axis shows the round trip of a request, which is not worth a label.
-    if end.since(requested) <= frame.run.setup().max_latency() * 2 {
+    // Only a magnified axis shows the round trips of a request, which are not worth a label.
+    if end.since(requested) <= frame.run.setup().max_latency() * 4 {
         return Some(dots);
     }
-    let is_stuck = end == NEVER && frame.run.trace.outcome.waiting.contains(&client.id);
-    let (priority, waiting) = if is_stuck {
-        let texts = labels::blocked_client(
-            client.first_full_partition().is_some(),
-            frame.run.setup().service.kind(),
-        );
-        let bubble = text_width(
-            labels::bubble_text(BubbleKind::StillWaiting)[0],
-            frame.font_size() - 1,
-            true,
-        ) + 24.0;
-        (
-            Priority::Fault,
-            Label::in_bar(frame, texts, lane.between(from, to - bubble), ColorRole::Foreground),
-        )
-    } else {
-        let texts = labels::waiting_client(
-            (frame.has_reached(end) && end != NEVER).then(|| end.since(requested)),
-        );
-        (
-            Priority::Optional,
-            Label::in_bar(frame, texts, lane.between(from, to), ColorRole::Muted).regular(),
-        )
-    };
-    Some(
-        dots + label(
-            priority,
-            waiting.anchored(LabelAnchor::Start(from + 16.0)).on(ColorRole::Background),
-        ),
+    if end == NEVER && frame.run.trace.outcome.waiting.contains(&client.id) {
+        return Some(dots + blocked(frame, lane.between(from, to)));
+    }
+    let duration = (frame.has_reached(end) && end != NEVER).then(|| end.since(requested));
+    let waiting = Label::in_bar(
+        frame,
+        labels::waiting_client(duration),
+        lane.between(from, to),
+        ColorRole::Muted,
     )
+    .anchored(LabelAnchor::Start(from + 16.0));
+    Some(dots + label(Priority::Optional, waiting.regular().on(ColorRole::Background)))
+}
+
+/// Labels a wait that never ends. The label is far to the right, where no write crosses the lane.
+fn blocked(frame: &Frame, mut area: Rect) -> Drawing {
+    let anchor = LabelAnchor::Middle(area.right - area.width() / 4.0);
+    if frame.now().is_some() {
+        let bubble = labels::bubble_text(BubbleKind::StillWaiting)[0];
+        area.right -= text_width(bubble, frame.font_size() - 1, true) + 24.0;
+    }
+    let blocked = Label::in_bar(frame, labels::blocked_client(), area, ColorRole::Foreground);
+    label(Priority::Fault, blocked.anchored(anchor).on(ColorRole::Background))
 }
 
 /// Draws a solid bar while a client holds the lock. The bar continues as a dashed red outline
@@ -137,11 +140,12 @@ fn pause(frame: &Frame, lane: Lane, client: &ClientAttempt, pause: Interval) -> 
     let texts = labels::paused_client(pause.duration());
     // Leave space for a second label, which says what the client believes.
     let lost = client.lock_lost_at.map_or(to, |lost| frame.x(lost).min(to));
-    let end = if lost - from > 100.0 && to - lost > 66.0 { lost } else { to };
+    let end = if lost - from > 100.0 && to - lost > 110.0 { lost } else { to };
     let paused = Label::in_bar(frame, texts, lane.between(from, end), ColorRole::Foreground)
         .anchored(LabelAnchor::Start(from + 12.0))
         .on(color(Shade::Faint));
-    bar + label(Priority::Fault, paused.with_icon(Icon::Snowflake(client.id)))
+    let tight = paused.tight().transparent();
+    bar + first_label(Priority::Fault, vec![paused.with_snowflake(client.id), tight])
 }
 
 fn hatching(area: Rect, color: ColorRole) -> Drawing {
@@ -178,7 +182,7 @@ fn hangs(frame: &Frame, lane: Lane, client: &ClientAttempt) -> Drawing {
 
 /// Labels what a client does while it holds the lock.
 fn activity(frame: &Frame, lane: Lane, client: &ClientAttempt) -> Option<Drawing> {
-    let (acquired, service) = (client.acquired_at?, frame.run.setup().service.kind());
+    let acquired = client.acquired_at?;
     let resumes = client.pauses.iter().filter(|pause| pause.from >= acquired).map(|pause| pause.to);
     let active_from = resumes.max().unwrap_or(acquired).max(acquired);
     let active_until = client.lock_lost_at.unwrap_or(client.hold_ended_at);
@@ -189,43 +193,37 @@ fn activity(frame: &Frame, lane: Lane, client: &ClientAttempt) -> Option<Drawing
     }
     let activity = frame.run.holder_activity(client);
     // The label covers only the time for which it is true.
-    let span = match (activity, client.first_full_partition(), client.write_sent_at) {
-        (HolderActivity::Partitioned, Some(partition), _) => partition.span,
-        (HolderActivity::AwaitingReply, _, Some(from)) => Interval { from, to: NEVER },
-        _ => Interval { from: Time::ZERO, to: NEVER },
-    };
-    let (from, to) = (frame.x(active_from.max(span.from)), frame.x(active_until.min(span.to)));
-    let texts = labels::holder_activity(activity, service);
+    let sent = client.write_sent_at.filter(|_| activity == HolderActivity::AwaitingReply);
+    let (from, to) = (frame.x(active_from.max(sent.unwrap_or_default())), frame.x(active_until));
+    let texts = labels::holder_activity(activity);
     let color = ColorRole::Client(client.id, Shade::Text);
-    Some(label(Priority::Routine, Label::in_bar(frame, texts, lane.between(from, to), color)))
+    Some(bar_label(Priority::Routine, Label::in_bar(frame, texts, lane.between(from, to), color)))
 }
 
 /// Labels what a client believes after it has lost the lock.
 fn belief(frame: &Frame, lane: Lane, client: &ClientAttempt) -> Option<Drawing> {
     let lost = client.lock_lost_at.filter(|_| client.hangs.is_empty())?;
-    let texts = labels::stale_holder(frame.run.stale_holder_reason(client));
+    let reason = frame.run.stale_holder_reason(client);
+    let texts = labels::stale_holder(reason);
     let (from, to) = (frame.x(lost), frame.x(client.hold_ended_at));
     let large = Label::in_bar(frame, texts, lane.between(from + 3.0, to), ColorRole::Danger)
         .on(ColorRole::Client(client.id, Shade::Faint));
-    let small = large.clone().sized(12).margin(0.0).between(from + 4.0, to - 5.0).regular();
-    Some(first_label(Priority::Detail, vec![large, small]))
-}
-
-/// Draws a heavy line above a client while it is partitioned from the lock service.
-fn partitions(frame: &Frame, lane: Lane, client: &ClientAttempt) -> Drawing {
-    let mut drawing = Drawing::default();
-    let is_flat = frame.options.layout == Layout::Sidebar;
-    let y = lane.top + if is_flat { 1.0 } else { -5.0 };
-    for partition in client.partitions.iter().filter(|partition| partition.server.is_none()) {
-        let (from, end) = (frame.x(partition.span.from), frame.x(partition.span.to));
-        let (to, stroke) =
-            (frame.visible_x(partition.span.to), Stroke::new(ColorRole::Foreground, 3.0));
-        let cap = |x| (!is_flat).then(|| vertical(Layer::Marker, x, y - 4.0, y + 4.0, stroke));
-        let lines = horizontal(Layer::Marker, from, to, y, stroke)
-            + cap(from)
-            + cap(to).filter(|_| partition.span.to != NEVER && to >= end - 1.0);
-        drawing += lines.since(frame, partition.span.from)
-            + obstacle(Rect::new(from, y - 2.0, end, y + 2.0), ObstacleKind::Line);
-    }
-    drawing
+    let small =
+        large.clone().sized(SMALL_FONT_SIZE).margin(0.0).between(from + 4.0, to - 5.0).regular();
+    let fact = Label { texts: labels::lock_lost(), ..small };
+    // During playback, a speech bubble needs the space above the bar.
+    let above = (frame.now().is_none() && to - from > 5.0).then(|| {
+        // Between two lanes, the label has to say whose belief it is.
+        let texts = labels::stale_holder_with_subject(client.id, reason);
+        Label { texts, ..small }
+            .at_y(lane.above())
+            .between(from + 6.0, frame.next_attempt_x(client))
+            .max_offset(20.0)
+            .margin(10.0)
+            .on(ColorRole::Background)
+    });
+    Some(first_label(
+        Priority::Detail,
+        [large, small].into_iter().chain(above).chain([fact]).collect(),
+    ))
 }

@@ -15,7 +15,7 @@ use crate::diagram::timeline::drawing::{
 };
 use crate::diagram::timeline::frame::Frame;
 use crate::diagram::timeline::handles::{Handle, HandleKind, HandlePosition, handles};
-use crate::diagram::timeline::label::Label;
+use crate::diagram::timeline::label::{Label, SMALL_FONT_SIZE};
 use crate::diagram::timeline::lanes::Lane;
 use crate::text::{format_duration, labels};
 
@@ -37,13 +37,27 @@ pub fn handle_positions(frame: &Frame) -> Vec<HandlePosition> {
         handles.push(Handle { at: dragged.from + duration, ..dragged });
     }
     let position = |handle: Handle| {
+        let lanes = frame.lanes;
         let lane = match (handle.kind, frame.run.params().pause_meaning()) {
-            (HandleKind::Lease, _) | (_, Some(PauseMeaning::Outage)) => frame.lanes.lock,
-            (_, Some(PauseMeaning::Skew)) => frame.lanes.client(ClientId::B),
-            (HandleKind::Pause, _) => frame.lanes.client(ClientId::A),
+            (HandleKind::Lease, _) => lanes.holder_at(handle.at),
+            (_, Some(PauseMeaning::Outage)) if let Some(band) = lanes.outage => band,
+            (_, Some(PauseMeaning::Partition)) if let Some(band) = lanes.partitions[0] => band,
+            (_, Some(PauseMeaning::Skew)) => lanes.client(ClientId::B),
+            (HandleKind::Pause, _) => lanes.client(ClientId::A),
         };
         // A duration that ends beyond the axis has its handle at the edge.
         let x = frame.x(handle.at).min(frame.right - 5.0);
+        // On the bar of a later holder, the first lease's handle would seem to be that holder's. It moves
+        // up to the line of the unused lease.
+        let is_on_later_bar = handle.kind == HandleKind::Lease
+            && frame
+                .run
+                .tenures
+                .iter()
+                .skip(1)
+                .any(|later| frame.x(later.span.from) + 6.0 < x && x < frame.x(later.span.to))
+            && frame.options.drag.is_none();
+        let lane = if is_on_later_bar { Lane { top: lane.top - 10.0, height: 12.0 } } else { lane };
         HandlePosition { handle, x, top: lane.top, height: lane.height }
     };
     handles.into_iter().map(position).collect()
@@ -66,6 +80,7 @@ pub fn drag_handles(frame: &Frame, positions: &[HandlePosition]) -> Drawing {
 
 fn grip(frame: &Frame, &HandlePosition { handle, x, top, height }: &HandlePosition) -> Drawing {
     let lane = Lane { top, height };
+    let reach = (lane.height / 4.0).min(6.0);
     let dragged = frame.options.drag.filter(|(dragged, _)| dragged.kind == handle.kind);
     let (fill, mark) = if dragged.is_some() {
         (ColorRole::Foreground, ColorRole::Background)
@@ -73,17 +88,29 @@ fn grip(frame: &Frame, &HandlePosition { handle, x, top, height }: &HandlePositi
         (ColorRole::Background, ColorRole::Foreground)
     };
     let style = Style::fill(fill).with_stroke(ColorRole::Foreground, 2.0);
-    let mut drawing = solid(lane.inset(-6.0).between(x - 7.0, x + 7.0))
-        + round_rect(Layer::Top, lane.inset(-5.0).between(x - 5.0, x + 5.0), 5.0, style)
-        + vertical(Layer::Top, x, lane.middle() - 6.0, lane.middle() + 6.0, Stroke::new(mark, 2.0));
+    let mut drawing = solid(lane.inset(-3.0).between(x - 6.0, x + 6.0))
+        + round_rect(Layer::Top, lane.inset(-2.5).between(x - 5.0, x + 5.0), 5.0, style)
+        + vertical(
+            Layer::Top,
+            x,
+            lane.middle() - reach,
+            lane.middle() + reach,
+            Stroke::new(mark, 2.0),
+        );
     if let Some((_, duration)) = dragged {
-        let y = if lane == frame.lanes.lock { lane.bottom() + 8.0 } else { lane.top - 30.0 };
+        let y =
+            if handle.kind == HandleKind::Lease { lane.bottom() + 8.0 } else { lane.top - 30.0 };
         drawing += tooltip(frame, x, y, duration);
     } else if handle.is_fault() && frame.options.has_drag_hint {
         let texts = labels::drag_hint(frame.run.params().pause_meaning());
-        let (anchor, y) = (LabelAnchor::Beside(x + 6.0, x + 12.0), lane.bottom() + 14.0);
+        // The gap below a band has the labels of its lost messages.
+        let y = if frame.lanes.clients.contains(&lane) { lane.below() } else { lane.above() };
+        let anchor = LabelAnchor::Beside(x + 6.0, x + 12.0);
         let hint = Label::floating(frame, texts, anchor, y, ColorRole::Muted);
-        drawing += label(Priority::Routine, hint.max_offset(30.0).sized(12).regular());
+        drawing += label(
+            Priority::Optional,
+            hint.max_offset(30.0).margin(12.0).sized(SMALL_FONT_SIZE).regular(),
+        );
     }
     drawing
 }

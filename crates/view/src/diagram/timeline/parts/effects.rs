@@ -1,13 +1,13 @@
 //! Draws the bottom lane of the checker's diagrams, with one marker per payment or unit of work.
 
 use locksim_analysis::run::AcceptedWrite;
-use locksim_model::{ClientId, Time};
+use locksim_model::ClientId;
 
 use super::jobs::{duplicate_outline, job_schedule};
-use super::writes::{rejection, write_path};
+use super::writes::{barrier, rejection, write_path};
 use crate::Resource;
 use crate::diagram::collision::ObstacleKind;
-use crate::diagram::geometry::{Point, Rect, Within as _};
+use crate::diagram::geometry::{Point, Rect};
 use crate::diagram::palette::{ColorRole, Shade};
 use crate::diagram::shape::{Stroke, Style, Text};
 use crate::diagram::timeline::drawing::{
@@ -15,6 +15,7 @@ use crate::diagram::timeline::drawing::{
 };
 use crate::diagram::timeline::frame::Frame;
 use crate::diagram::timeline::label::Label;
+use crate::diagram::timeline::lanes::BARRIER_SPACE;
 use crate::text::labels;
 
 /// Half the width and half the height of a marker, in pixels.
@@ -29,7 +30,7 @@ fn is_repeat(accepted: &AcceptedWrite) -> bool {
 pub fn effects(frame: &Frame, resource: Resource) -> Drawing {
     let run = frame.run;
     let mut drawing = job_schedule(frame);
-    // The repeated write comes first, so that other markers cannot take its space.
+
     if let Some(accepted) = run.accepted_writes.iter().find(|accepted| is_repeat(accepted)) {
         let twice =
             Label::violation(frame, labels::duplicate_effect(resource), frame.x(accepted.at));
@@ -48,35 +49,37 @@ pub fn effects(frame: &Frame, resource: Resource) -> Drawing {
         }
     }
     if let Some(rejected) = run.rejected_writes.first() {
-        drawing +=
-            effect_request(frame, rejected.write.client, rejected.write.sent_at, rejected.at);
+        let client = rejected.write.client;
+        let [from, to] = write_path(frame, client, rejected.write.sent_at, rejected.at);
+        let to = to.offset(0.0, -BARRIER_SPACE);
+        drawing += effect_request(client, [from, to]) + barrier(frame, to);
         drawing += rejection(frame, rejected);
     }
     drawing
 }
 
-fn effect_request(frame: &Frame, client: ClientId, sent: Time, arrived: Time) -> Drawing {
-    let [from, to] = write_path(frame, client, sent, arrived);
-    let to = to.offset(0.0, 2.0);
+fn effect_request(client: ClientId, [from, to]: [Point; 2]) -> Drawing {
     corridor(from, to) + arrow(from, to, Stroke::of_client(client, 1.5))
 }
 
-/// Requests a place for a write's marker, which moves sideways if it would overlap another.
+/// Requests the place of a write's marker. A repeated write is below the others, so that both are at
+/// their times however close those are.
 fn effect(frame: &Frame, accepted: &AcceptedWrite, resource: Resource) -> Drawing {
-    let (half_width, half_height) = MARKER_HALF_SIZE;
-    let range = frame.left + half_width..frame.right - half_width;
-    let preferred = frame.x(accepted.at).within(range.start, range.end - 4.0);
-    let mut candidates = Vec::new();
-    for offset in [0.0, -2.5, 2.5] {
-        let center = Point::new(preferred + offset * half_width, frame.storage.data.middle());
-        if range.contains(&center.x) {
-            let area = Rect::around(center, half_width, half_height);
-            candidates.push(
-                effect_marker(frame, accepted, resource, area).if_free(area, ObstacleKind::Solid),
-            );
-        }
-    }
-    request(Priority::Immediate, candidates)
+    let ((half_width, half_height), lane) = (MARKER_HALF_SIZE, frame.storage.data);
+    let y = if is_repeat(accepted) {
+        lane.bottom() - half_height - 1.0
+    } else {
+        lane.top + half_height + 1.0
+    };
+    let area = Rect::around(
+        Point::new(frame.icon_x(accepted.at, half_width + 2.0), y),
+        half_width,
+        half_height,
+    );
+    request(
+        Priority::Symbol,
+        vec![effect_marker(frame, accepted, resource, area).if_free(area, ObstacleKind::Solid)],
+    )
 }
 
 fn effect_marker(
@@ -98,9 +101,10 @@ fn effect_marker(
             line(Layer::Text, &mark, Stroke::new(color, 2.0))
         }
     };
-    effect_request(frame, write.client, write.sent_at, accepted.at)
+    let [from, to] = write_path(frame, write.client, write.sent_at, accepted.at);
+    effect_request(write.client, [from, Point { y: area.top - 1.0, ..to }])
         + solid(area)
-        + is_repeat(accepted).then(|| duplicate_outline(area.inflated(4.0)))
+        + is_repeat(accepted).then(|| duplicate_outline(area.inflated(3.0)))
         + round_rect(Layer::Text, area, 3.0, Style::holder(write.client))
         + symbol
 }

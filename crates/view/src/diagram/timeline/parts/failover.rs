@@ -1,36 +1,35 @@
-//! Draws a failover as two rows of the lock lane: the server that fails, above the server that
+//! Draws a failover as two lanes: the server that fails, above the server that
 //! takes over.
 
 use locksim_analysis::run::{Failover, FailoverEffect, Interval, NEVER, ServiceFaultKind, Tenure};
 use locksim_model::Time;
 use locksim_model::event::LockEndReason;
 
-use super::lane_names::row_name;
-use super::lock::{SERVER_DOWN_STYLE, tenure_bar};
+use super::lane_names::lane_name;
+use super::lock::tenure_bar;
+use super::network::UNREACHABLE;
 use super::replication::replication;
 use crate::diagram::geometry::{Point, Rect};
-use crate::diagram::metrics::text_width;
 use crate::diagram::palette::{ColorRole, Shade};
 use crate::diagram::shape::Style;
-use crate::diagram::timeline::drawing::{Drawing, Layer, Priority, label, rect, solid};
+use crate::diagram::timeline::drawing::{Drawing, Layer, Priority, bar_label, rect, solid};
 use crate::diagram::timeline::frame::Frame;
 use crate::diagram::timeline::icons;
 use crate::diagram::timeline::label::Label;
 use crate::diagram::timeline::lanes::Lane;
-use crate::text::labels;
 use crate::text::labels::LabelVariants;
+use crate::text::{labels, server_software_name};
 
-pub fn failover_lanes(frame: &Frame, failover: &Failover) -> Drawing {
-    let [old, new] = frame.lanes.failover_rows();
+pub fn failover_lanes(frame: &Frame, failover: &Failover, old: Lane, new: Lane) -> Drawing {
     let Interval { from: failed_at, to: replaced_at } = failover.span;
-    let mut drawing = server_names(frame, failover)
+    let mut drawing = server_names(frame, failover, old, new)
         + rect(
             Layer::Background,
             new.between(frame.left, frame.playhead_x()),
             Style::fill(ColorRole::Surface),
         )
         + failed_server(frame, old, failover)
-        + replication(frame, failover);
+        + replication(frame, failover, old, new);
     let lost = failover.holder.filter(|(_, effect)| *effect != FailoverEffect::Preserved);
     let next = frame
         .run
@@ -43,39 +42,31 @@ pub fn failover_lanes(frame: &Frame, failover: &Failover) -> Drawing {
     }
     for (_, tenure) in frame.visible_tenures() {
         if tenure.span.from < failed_at || tenure.span.to <= failed_at {
-            drawing += tenure_bar(frame, old, &clip(tenure, Time::ZERO, failed_at), false);
+            drawing += tenure_bar(frame, old, &clip(tenure, Time::ZERO, failed_at));
             drawing += replicated_lock(frame, new, failover, tenure);
         }
         if tenure.span.to > replaced_at {
-            let follows_loss =
-                lost.is_some() && next == Some(tenure) && tenure.span.from > failed_at;
-            drawing += tenure_bar(frame, new, &clip(tenure, replaced_at, NEVER), follows_loss);
+            drawing += tenure_bar(frame, new, &clip(tenure, replaced_at, NEVER));
         }
     }
     drawing
 }
 
-fn server_names(frame: &Frame, failover: &Failover) -> Drawing {
-    let mut drawing = Drawing::default();
-    let size = frame.row_font_size();
-    let fits = |name: &String| text_width(name, size, false) < frame.lanes.sizes.gutter;
-    let mut pairs = labels::failover_rows(failover, frame.run.setup().service.kind()).into_iter();
-    let names = pairs.find(|names| names.iter().all(fits));
-    for (row, name) in frame.lanes.failover_rows().into_iter().zip(names.iter().flatten()) {
-        drawing += row_name(frame, row, name, ColorRole::Foreground);
-    }
-    drawing
+fn server_names(frame: &Frame, failover: &Failover, old: Lane, new: Lane) -> Drawing {
+    let software = [server_software_name(frame.run.setup().service.kind())];
+    let [old_role, new_role] = labels::failover_roles(failover);
+    lane_name(frame, old, old_role, &software) + lane_name(frame, new, new_role, &software)
 }
 
 /// Draws a band from the failure of the old server to the end of the diagram.
 fn failed_server(frame: &Frame, row: Lane, failover: &Failover) -> Drawing {
     let span = Interval { from: failover.span.from, to: NEVER };
-    let icon = Point::new((frame.x(span.from) + 9.0).min(frame.right - 8.0), row.middle());
+    let icon = Point::new((frame.x(span.from) + 8.0).min(frame.right - 8.0), row.middle());
     let texts = match failover.stranded_client {
         Some(client) => labels::old_primary(client),
         None => labels::failed_server(failover),
     };
-    rect(Layer::Bar, frame.visible_area(row, span), SERVER_DOWN_STYLE)
+    rect(Layer::Bar, frame.visible_area(row, span), Style::fill(UNREACHABLE))
         + solid(Rect::around(icon, 8.0, 7.0))
         + icons::service_fault(ServiceFaultKind::ReplicaPromoted, icon).since(frame, span.from)
         + row_label(frame, row, span, texts, ColorRole::Foreground)
@@ -118,7 +109,7 @@ fn row_label(
     color: ColorRole,
 ) -> Drawing {
     let state = Label::in_bar(frame, texts, frame.area(row, span), color);
-    label(Priority::Conflict, state.sized(frame.row_font_size()).regular())
+    bar_label(Priority::Conflict, state.regular())
 }
 
 /// Returns the part of a tenure between two times.

@@ -3,16 +3,18 @@
 
 use locksim_analysis::run::{AcceptedWrite, Interval, NEVER};
 use locksim_analysis::sort::CompactSort as _;
-use locksim_model::{ClientId, StorageCheckKind};
+use locksim_model::ClientId;
 
 use super::writes::rejection;
 use crate::diagram::collision::LabelAnchor;
 use crate::diagram::geometry::{Point, Rect, Within as _};
 use crate::diagram::palette::{ColorRole, Shade};
 use crate::diagram::shape::Style;
-use crate::diagram::timeline::drawing::{Drawing, Layer, Priority, label, polygon, rect};
+use crate::diagram::timeline::drawing::{
+    Drawing, Layer, Priority, bar_label, label, polygon, rect,
+};
 use crate::diagram::timeline::frame::Frame;
-use crate::diagram::timeline::label::{Icon, Label, Visibility};
+use crate::diagram::timeline::label::{Label, Visibility};
 use crate::diagram::timeline::lanes::Lane;
 use crate::text::labels;
 
@@ -26,6 +28,15 @@ pub fn file(frame: &Frame) -> Drawing {
     }
     for rejected in &run.rejected_writes {
         drawing += rejection(frame, rejected);
+    }
+    if let Some(last) = run.accepted_writes.last()
+        && last.authors.len() == run.first_attempts.len()
+        && run.last_lost_update().is_none()
+    {
+        let (texts, anchor) =
+            (labels::lines_kept(last.authors.len()), LabelAnchor::Start(frame.x(last.at)));
+        let kept = Label::below_storage(frame, texts, anchor, ColorRole::Foreground);
+        drawing += label(Priority::Detail, kept.since(last.at).max_offset(130.0));
     }
     drawing
 }
@@ -47,19 +58,15 @@ fn contents(frame: &Frame, accepted: &AcceptedWrite, next: Option<&AcceptedWrite
         } else {
             rect(Layer::Bar, frame.visible_area(row, span), style)
         };
-        if height >= f64::from(frame.font_size()) {
-            let version = (run.setup().check.kind() == StorageCheckKind::Conditional)
-                .then_some(accepted.version);
-            let texts = labels::file_line(
-                author,
-                accepted.authors.len() == 1 && !accepted.overwritten.is_empty(),
-                version,
-            );
-            let right = area.right - if overwrite.is_some() { 10.0 } else { 0.0 };
-            let color = ColorRole::Client(author, Shade::Text);
-            drawing +=
-                label(Priority::Detail, Label::in_bar(frame, texts, Rect { right, ..area }, color));
-        }
+        let is_only_line = accepted.authors.len() == 1 && !accepted.overwritten.is_empty();
+        let texts = labels::file_line(author, is_only_line);
+        let right = area.right - if overwrite.is_some() { tear_depth(area) } else { 0.0 };
+        let color = ColorRole::Client(author, Shade::Text);
+        // The write's token reaches into the first of several lines.
+        let has_token = accepted.authors.len() > 1 && frame.storage.state.is_some();
+        let start = area.left + if has_token { frame.lanes.sizes.token_radius + 4.0 } else { 8.0 };
+        let name = Label::in_bar(frame, texts, Rect { right, ..area }, color);
+        drawing += bar_label(Priority::Detail, name.anchored(LabelAnchor::Start(start)));
     }
     if let Some(next) = overwrite {
         drawing += lost_update(frame, next);
@@ -70,15 +77,19 @@ fn contents(frame: &Frame, accepted: &AcceptedWrite, next: Option<&AcceptedWrite
         let texts = labels::late_write(accepted.write.client);
         let anchor = LabelAnchor::Start(frame.x(accepted.at));
         let late = Label::below_storage(frame, texts, anchor, ColorRole::Foreground);
-        drawing += label(Priority::Fault, late.since(accepted.at).with_icon(Icon::Late));
+        drawing += label(Priority::Fault, late.since(accepted.at));
     }
     drawing
 }
 
+pub fn tear_depth(block: Rect) -> f64 {
+    (block.width() * 0.25).min(15.0)
+}
+
 /// Draws a block that ends in a jagged edge.
-fn torn_block(area: Rect, style: Style) -> Drawing {
+pub fn torn_block(area: Rect, style: Style) -> Drawing {
     let edges = (area.height() / 15.0).round().max(1.0) as usize * 2;
-    let depth = (area.width() * 0.3).min(15.0);
+    let depth = tear_depth(area);
     let mut corners = vec![Point::new(area.left, area.top)];
     for edge in 0..=edges {
         let length = if edge % 2 == 1 { [1.0, 0.6, 0.85][edge / 2 % 3] } else { 0.0 };

@@ -8,7 +8,8 @@ use crate::diagram::geometry::{Point, Rect};
 use crate::diagram::palette::{ColorRole, Shade};
 use crate::diagram::shape::{Stroke, Style};
 use crate::diagram::timeline::drawing::{
-    Drawing, Layer, Priority, dotted_line, label, line, rect, round_rect, vertical,
+    Drawing, Layer, Priority, dotted_line, first_label, label, line, rect, round_rect, solid,
+    vertical,
 };
 use crate::diagram::timeline::frame::Frame;
 use crate::diagram::timeline::label::Label;
@@ -41,8 +42,7 @@ pub fn job_schedule(frame: &Frame) -> Drawing {
     for job in frame.thin_out(&run.jobs, 12.0, |job| (job.due, job.due)) {
         let x = frame.x(job.due);
         let (top, stroke) = (frame.lanes.sizes.top, Stroke::new(ColorRole::Border, 1.0));
-        drawing +=
-            vertical(Layer::Background, x, top, lane.bottom() + 6.0, stroke).since(frame, job.due);
+        drawing += vertical(Layer::Background, x, top, lane.bottom(), stroke).since(frame, job.due);
         if job.is_featured {
             let texts = labels::job_due(job.period, omitted);
             let due = Label::below_storage(frame, texts, LabelAnchor::Start(x), ColorRole::Muted);
@@ -72,6 +72,11 @@ fn missed_jobs(frame: &Frame) -> Drawing {
         );
         drawing += rect(Layer::Bar, frame.visible_area(lane.inset(4.0), span), style)
             .since(frame, known_at.min(next_due));
+        let empty =
+            Label::in_bar(frame, labels::no_email(), frame.area(lane, span), ColorRole::Danger);
+        if frame.options.protects.is_none() {
+            drawing += label(Priority::Routine, empty.regular().since(known_at));
+        }
         if streak == run.longest_missed_streak() {
             let texts = labels::missed_jobs(streak, until == NEVER && run.trace.outcome.is_stuck());
             let missed = Label::violation(frame, texts, frame.area(lane, span).center().x);
@@ -100,7 +105,22 @@ fn envelope(frame: &Frame, accepted: &AcceptedWrite) -> Drawing {
     drawing += accepted.is_duplicate.then(|| duplicate_outline(area.inflated(5.0)));
     drawing += round_rect(Layer::Text, area, 3.0, Style::holder(client))
         + line(Layer::Text, &flap, Stroke::new(ColorRole::Client(client, Shade::Text), 1.6));
-    drawing.since(frame, accepted.at)
+    let reach = half_width + if accepted.is_duplicate { 5.0 } else { 0.0 };
+    if frame.run.is_featured(accepted.at) {
+        let sender = Label::floating(
+            frame,
+            labels::email(client),
+            LabelAnchor::Start(x),
+            y,
+            ColorRole::Client(client, Shade::Outline),
+        )
+        .since(accepted.at)
+        .sized(frame.row_font_size())
+        .max_offset(2.0);
+        drawing +=
+            first_label(Priority::Routine, sender.either_side(x - reach - 6.0, x + reach + 6.0));
+    }
+    drawing.since(frame, accepted.at) + solid(Rect::around(area.center(), reach, half_height))
 }
 
 /// Draws the red box behind an email or payment that has happened before.

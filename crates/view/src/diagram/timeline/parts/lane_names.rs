@@ -16,19 +16,15 @@ use crate::text::{
 
 pub fn lane_names(frame: &Frame) -> Drawing {
     let mut drawing = Drawing::default();
-    if !frame.run.has_per_server_faults() && frame.run.failover().is_none() {
-        drawing += lane_name(
-            frame,
-            frame.lanes.servers(),
-            "Lock service",
-            &[service_name(frame.run.setup().service.kind())],
-        );
-    }
     for client in &frame.run.first_attempts {
         drawing +=
             lane_name(frame, frame.lanes.client(client.id), &format!("Client {}", client.id), &[]);
     }
     drawing + storage_name(frame)
+}
+
+pub fn service_lane_name(frame: &Frame, lane: Lane) -> Drawing {
+    lane_name(frame, lane, "Lock service", &[service_name(frame.run.setup().service.kind())])
 }
 
 pub fn storage_name(frame: &Frame) -> Drawing {

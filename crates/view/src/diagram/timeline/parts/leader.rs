@@ -4,14 +4,14 @@
 use locksim_analysis::run::{AcceptedWrite, Interval, NEVER};
 use locksim_model::ClientId;
 
-use super::file::lost_update;
+use super::file::{lost_update, tear_depth, torn_block};
 use super::writes::{rejection, routine_write};
 use crate::diagram::collision::ObstacleKind;
 use crate::diagram::geometry::{Point, Rect};
 use crate::diagram::palette::{ColorRole, Shade};
 use crate::diagram::shape::Style;
 use crate::diagram::timeline::drawing::{
-    Drawing, Layer, Priority, circle, label, rect, request, solid,
+    Drawing, Layer, Priority, bar_label, circle, rect, request, solid,
 };
 use crate::diagram::timeline::frame::Frame;
 use crate::diagram::timeline::label::Label;
@@ -50,11 +50,12 @@ pub fn terms(frame: &Frame) -> Drawing {
             overwrites: writes.iter().any(|write| !write.overwritten.is_empty()),
         })
         .collect();
-    let is_contested = |sequence: &WriteSequence| {
-        sequence.overwrites
-            && frame.x(sequence.span.to) - frame.x(sequence.span.from) < MIN_BLOCK_WIDTH
+    let is_narrow = |sequence: &WriteSequence| {
+        frame.area(lane, sequence.span).width() < MIN_BLOCK_WIDTH.max(frame.axis.width() / 16.0)
     };
-    let blocks = sequences.chunk_by(|previous, next| is_contested(previous) && is_contested(next));
+    let blocks = sequences.chunk_by(|previous, next| {
+        is_narrow(previous) && is_narrow(next) && (previous.overwrites || next.overwrites)
+    });
     let span = |sequences: &&[WriteSequence]| {
         (sequences[0].span.from, sequences[sequences.len() - 1].span.to)
     };
@@ -86,8 +87,18 @@ fn term_block(frame: &Frame, sequences: &[WriteSequence], span: Interval) -> Dra
             ColorRole::Danger,
         ),
     };
-    rect(Layer::Bar, frame.visible_area(lane, span), style)
-        + label(Priority::Detail, Label::in_bar(frame, texts, frame.area(lane, span), color))
+    let (writes, mut area) = (&frame.run.accepted_writes, frame.area(lane, span));
+    let next = writes.get(writes.partition_point(|write| write.at < span.to));
+    let is_torn = sequences.len() == 1 && next.is_some_and(|next| !next.overwritten.is_empty());
+    let block = if is_torn && frame.has_reached(span.to) {
+        torn_block(area, style)
+    } else {
+        rect(Layer::Bar, frame.visible_area(lane, span), style)
+    };
+    if is_torn {
+        area.right -= tear_depth(area);
+    }
+    block + bar_label(Priority::Detail, Label::in_bar(frame, texts, area, color))
 }
 
 /// Draws arrows for a sample of the routine writes. The sample includes the first and last
@@ -137,5 +148,5 @@ fn ellipsis(frame: &Frame) -> Option<Drawing> {
     let dot =
         |x| (x <= frame.playhead_x()).then(|| circle(Layer::Marker, Point::new(x, y), 1.8, style));
     let dots = solid(area) + dot(x - 7.0) + dot(x) + dot(x + 7.0);
-    Some(request(Priority::Immediate, vec![dots.if_free(area, ObstacleKind::Line)]))
+    Some(request(Priority::Routine, vec![dots.if_free(area, ObstacleKind::Line)]))
 }

@@ -1,43 +1,49 @@
 //! Draws the lock lane, which shows the holder from the lock service's point of view.
 
 use locksim_analysis::run::{Interval, Tenure};
+use locksim_model::event::LockEndReason;
 use locksim_model::{Duration, Time};
 
+use super::lane_names::service_lane_name;
 use crate::diagram::collision::LabelAnchor;
 use crate::diagram::geometry::{Point, Rect};
 use crate::diagram::palette::{ColorRole, Shade};
 use crate::diagram::shape::{Stroke, Style};
 use crate::diagram::timeline::drawing::{
     Drawing, Layer, Priority, first_label, horizontal, label, line, polygon, rect, round_rect,
-    solid, vertical,
+    vertical,
 };
 use crate::diagram::timeline::frame::Frame;
-use crate::diagram::timeline::label::Label;
+use crate::diagram::timeline::label::{Label, SMALL_FONT_SIZE};
 use crate::diagram::timeline::lanes::Lane;
-use crate::diagram::timeline::options::Layout;
 use crate::text::labels;
-
-/// The style of a lock server that is unavailable.
-pub const SERVER_DOWN_STYLE: Style =
-    Style { fill: Some(ColorRole::Hairline), stroke: None, transparency: 0 };
 
 /// Draws the tenures of a service that has one lane.
 pub fn single_server(frame: &Frame) -> Drawing {
-    let mut drawing = Drawing::default();
+    let mut drawing = service_lane_name(frame, frame.lanes.lock);
     for (_, tenure) in frame.visible_tenures() {
-        drawing += tenure_bar(frame, frame.lanes.lock, tenure, false);
+        drawing += tenure_bar(frame, frame.lanes.lock, tenure);
     }
-    drawing + frame.run.unused_lease().map(|(tenure, until)| unused_lease(frame, tenure, until))
+    // A quiz about the holder hides whether the tenure has ended.
+    let unused = frame.run.unused_lease().filter(|(tenure, _)| tenure.end.is_some());
+    drawing + unused.map(|(tenure, until)| unused_lease(frame, tenure, until))
 }
 
 pub fn lock_delays(frame: &Frame) -> Drawing {
     let mut drawing = Drawing::default();
     for &span in frame.run.lock_delays.iter().filter(|span| frame.has_reached(span.from)) {
-        let lane = frame.lanes.lock_row_at(frame.run, span.from);
+        let lane = frame.lanes.holder_at(span.from);
         let style = Style::fill(ColorRole::Surface).with_stroke(ColorRole::Muted, 1.5);
         let (texts, area) = (labels::lock_delay(span.duration()), frame.area(lane, span));
+        let inside = Label::in_bar(frame, texts, area, ColorRole::Foreground);
+        let below = inside
+            .tight()
+            .at_y(lane.below())
+            .between(area.left, frame.right)
+            .max_offset(24.0)
+            .on(ColorRole::Background);
         drawing += rect(Layer::Bar, frame.visible_area(lane.inset(1.0), span), style)
-            + label(Priority::Fault, Label::in_bar(frame, texts, area, ColorRole::Foreground));
+            + first_label(Priority::Fault, vec![inside.clone(), inside.tight(), below]);
     }
     drawing
 }
@@ -63,7 +69,7 @@ fn grant(frame: &Frame, index: usize, tenure: &Tenure) -> Option<Drawing> {
     // A leader replies only once the rest of its cluster has the lock.
     let replier = match run.failover() {
         Some(failover) if failover.is_election => lanes.lock,
-        Some(_) | None => lanes.lock_row_at(run, tenure.span.from),
+        Some(_) | None => lanes.holder_at(tenure.span.from),
     };
     let from = Point::new(frame.x(tenure.span.from).max(frame.left + 1.0) + 1.0, replier.bottom());
     let to = Point::new((frame.x(acquired) + 1.0).max(from.x), lanes.client(client.id).top);
@@ -74,9 +80,7 @@ fn grant(frame: &Frame, index: usize, tenure: &Tenure) -> Option<Drawing> {
 
 /// Draws a tenure as a bar. The bar has its full height until the lease expires, and continues
 /// as a thin bar until the service detects the expiry.
-///
-/// `follows_failover` means that this is the first grant after a failover has lost the lock.
-pub fn tenure_bar(frame: &Frame, lane: Lane, tenure: &Tenure, follows_failover: bool) -> Drawing {
+pub fn tenure_bar(frame: &Frame, lane: Lane, tenure: &Tenure) -> Drawing {
     if !frame.has_reached(tenure.span.from) {
         return Drawing::default();
     }
@@ -96,66 +100,112 @@ pub fn tenure_bar(frame: &Frame, lane: Lane, tenure: &Tenure, follows_failover: 
         .filter(|&at| tenure.span.from < at && at < until)
         .collect();
     for &at in frame.thin_out(&renewals, 12.0, |at| (**at, **at)) {
-        drawing += notch(Point::new(frame.x(at), lane.top - 1.0)).since(frame, at);
+        if frame.x(at) > left + 5.0 {
+            drawing +=
+                notch(Point::new(frame.x(at), lane.top - 1.0), lane.height / 5.5).since(frame, at);
+        }
     }
-    drawing
-        + expiry_label(frame, lane, tenure)
-        + tenure_label(frame, lane, tenure, &renewals, follows_failover)
+    drawing + tenure_label(frame, lane, tenure, &renewals)
 }
 
 /// Marks a renewal with a notch in the top edge of a bar.
-fn notch(at: Point) -> Drawing {
-    let corners = [at.offset(-5.0, 0.0), at.offset(5.0, 0.0), at.offset(0.0, 6.0)];
+fn notch(at: Point, depth: f64) -> Drawing {
+    let corners = [at.offset(-5.0, 0.0), at.offset(5.0, 0.0), at.offset(0.0, depth)];
     polygon(Layer::Marker, &corners, Style::fill(ColorRole::Background))
-        + solid(Rect::new(at.x - 3.0, at.y, at.x + 3.0, at.y + 3.0))
 }
 
-fn expiry_label(frame: &Frame, lane: Lane, tenure: &Tenure) -> Option<Drawing> {
-    let (expiry, end) = (frame.x(tenure.lease_expired_at), frame.x(tenure.span.to));
-    let has_room_below = lane == frame.lanes.lock && frame.options.layout != Layout::Sidebar;
-    (end - expiry > 3.0 && has_room_below).then(|| {
-        let (anchor, y) =
-            (LabelAnchor::Beside(end - 4.0, expiry), lane.bottom() + frame.lanes.sizes.gap / 2.0);
-        let expired = Label::floating(frame, labels::expiry_lag(), anchor, y, ColorRole::Muted)
-            .since(tenure.lease_expired_at)
-            .between(frame.left, end);
-        label(Priority::Optional, expired.max_offset(32.0).sized(13).regular())
-    })
+/// Says below the lock's lane why each tenure ends. Of the releases, only the first is worth a label.
+pub fn tenure_ends(frame: &Frame) -> Drawing {
+    let mut drawing = Drawing::default();
+    for (index, tenure) in frame.visible_tenures() {
+        let end = frame.x(tenure.span.to);
+        let is_release = tenure.end_reason == Some(LockEndReason::Released);
+        if is_release && index > 0 || end >= frame.right {
+            continue;
+        }
+        let Some(texts) = labels::tenure_end(frame.run, tenure) else { continue };
+        drawing += free_until_poll(frame, index);
+        let y = frame.lanes.holder_at(tenure.span.to).below();
+        let before =
+            Label::floating(frame, texts, LabelAnchor::End(end - 4.0), y, ColorRole::Muted)
+                .since(tenure.span.to)
+                .sized(frame.row_font_size())
+                .regular()
+                .max_offset(36.0)
+                .margin(5.0);
+        // Below the next holder's bar, the label would seem to be about that.
+        let after = before
+            .clone()
+            .anchored(LabelAnchor::Start(end + 6.0))
+            .between(end, next_grant_x(frame, tenure));
+        // The label of an expiry that the service notices late is below the thin part of the bar.
+        let expiry = frame.x(tenure.lease_expired_at);
+        let left = if end - expiry > 12.0 { expiry - 60.0 } else { frame.left };
+        let before = before.between(left.max(frame.x(tenure.span.from) + 6.0), end);
+        drawing += first_label(
+            if is_release { Priority::Routine } else { Priority::Detail },
+            vec![before, after],
+        );
+    }
+    drawing
 }
 
-fn tenure_label(
-    frame: &Frame,
-    lane: Lane,
-    tenure: &Tenure,
-    renewals: &[Time],
-    follows_failover: bool,
-) -> Drawing {
+/// Explains why a released lock stays free although a client is waiting for it.
+fn free_until_poll(frame: &Frame, index: usize) -> Option<Drawing> {
+    let run = frame.run;
+    let [tenure, next, ..] = &run.tenures[index..] else { return None };
+    let (waiter, span) =
+        (run.attempt_for_tenure(index + 1), Interval { from: tenure.span.to, to: next.span.from });
+    let is_undisturbed =
+        !waiter.has_faults() && run.lost_messages(waiter.id).all(|streak| streak.last < span.from);
+    (run.setup().profile().is_timed_by_waiters()
+        && waiter.requested_at? < span.from
+        && is_undisturbed)
+        .then(|| {
+            let area = frame.area(frame.lanes.holder_at(span.to), span);
+            let free =
+                Label::in_bar(frame, labels::free_until_poll(waiter.id), area, ColorRole::Muted);
+            label(Priority::Routine, free.regular().tight().since(span.to))
+        })
+}
+
+/// Returns the x coordinate of the grant that follows a tenure, or of the end of the axis.
+fn next_grant_x(frame: &Frame, tenure: &Tenure) -> f64 {
+    let tenures = &frame.run.tenures;
+    let next = tenures.get(tenures.partition_point(|other| other.event <= tenure.event));
+    next.map_or(frame.right, |next| frame.x(next.span.from))
+}
+
+fn tenure_label(frame: &Frame, lane: Lane, tenure: &Tenure, renewals: &[Time]) -> Drawing {
     let bar = frame.area(lane, Interval { to: tenure.lease_expired_at, ..tenure.span });
     let texts = labels::tenure(frame.run, tenure, renewals.len());
-    let texts = if follows_failover { labels::grant_after_failover(texts) } else { texts };
-    let mut holder =
-        Label::in_bar(frame, texts, bar, ColorRole::Client(tenure.client, Shade::Text));
-    if lane.height < 20.0 {
-        holder = holder.sized(frame.row_font_size());
-    }
-    if frame.x(tenure.span.to) - bar.left < 40.0 {
-        holder = holder
-            .anchored(LabelAnchor::Middle(bar.center().x))
-            .between(bar.left, bar.right)
-            .margin(0.0);
-    }
-    // An obstacle such as an outage can push the label along the bar. Past the last renewal, the
+    let holder = Label::in_bar(frame, texts, bar, ColorRole::Client(tenure.client, Shade::Text));
+    // An obstacle such as a handle can push the label along the bar. Past the last renewal, the
     // label must not mention renewals, because it would suggest that one happened there.
     let max_offset = renewals.last().map_or(f64::INFINITY, |&at| (frame.x(at) - bar.left).max(8.0));
     let anywhere = Label { texts: labels::tenure(frame.run, tenure, 0), ..holder };
-    first_label(Priority::Lock, vec![holder.max_offset(max_offset), anywhere])
+    let tight = anywhere.tight();
+    // A bar that is too narrow even for its letter has it on its right, if nothing else is there.
+    let beside = (tenure.end_reason == Some(LockEndReason::Released)).then(|| {
+        let free = lane.between(bar.right - 3.0, next_grant_x(frame, tenure));
+        Label::in_bar(
+            frame,
+            vec![tenure.client.to_string()],
+            free,
+            ColorRole::Client(tenure.client, Shade::Outline),
+        )
+        .max_offset(4.0)
+    });
+    let mut places = vec![holder.max_offset(max_offset), anywhere, tight];
+    places.extend(beside);
+    first_label(Priority::Lock, places)
 }
 
 /// Draws the unused part of the first lease as a dashed line from its holder's bar to the lease
 /// deadline. The line runs above the lane, so that it passes over the bars of later holders
 /// instead of appearing to extend them.
 pub fn unused_lease(frame: &Frame, tenure: &Tenure, until: Time) -> Drawing {
-    let lane = frame.lanes.lock;
+    let lane = frame.lanes.holder_at(until);
     let (from, to) = (frame.x(tenure.span.to), frame.x(until));
     let (y, has_deadline) = ((lane.top - 4.5).max(1.0), to < frame.right);
     let color = ColorRole::Client(tenure.client, Shade::Outline);
@@ -169,6 +219,15 @@ pub fn unused_lease(frame: &Frame, tenure: &Tenure, until: Time) -> Drawing {
     let unused = Label::in_bar(frame, texts, lane.between(free_x - 3.0, to + 3.0), color)
         .anchored(LabelAnchor::Start(to))
         .sized(frame.font_size() - 1);
-    lines.since(frame, tenure.span.to)
-        + label(Priority::Routine, unused.regular().since(tenure.span.to))
+    let inside = unused.regular().since(tenure.span.to);
+    let below = inside
+        .clone()
+        .at_y(lane.below())
+        .sized(SMALL_FONT_SIZE)
+        .between(free_x, to)
+        .margin(10.0)
+        .on(ColorRole::Background);
+    // The rows of a multi-server lock are never empty.
+    let unused = if frame.lanes.majority().is_some() { below } else { inside };
+    lines.since(frame, tenure.span.to) + label(Priority::Routine, unused)
 }

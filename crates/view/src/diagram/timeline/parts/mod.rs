@@ -12,6 +12,7 @@ mod jobs;
 mod lane_names;
 mod leader;
 mod lock;
+mod network;
 mod playhead;
 mod progress;
 mod reads;
@@ -35,11 +36,12 @@ use self::file::file;
 use self::jobs::inbox;
 use self::lane_names::{lane_names, storage_name};
 use self::leader::terms;
-use self::lock::{grants, lock_delays, single_server};
+use self::lock::{grants, lock_delays, single_server, tenure_ends};
+use self::network::network;
 use self::playhead::playhead;
 use self::progress::{downtime, overlaps};
 use self::reads::reads;
-use self::servers::servers;
+use self::servers::{server_rows, server_strips};
 use self::service_faults::service_faults;
 use self::speech::speech_bubbles;
 use self::state_row::state_row;
@@ -48,6 +50,7 @@ use self::writes::writes;
 use super::drawing::{Drawing, Layer, horizontal, shape, vertical};
 use super::frame::Frame;
 use super::headline::Headline;
+use super::lanes::ServerLanes;
 use crate::diagram::palette::ColorRole;
 use crate::diagram::shape::Stroke;
 use crate::text::Verdict;
@@ -60,6 +63,7 @@ pub fn lanes(frame: &Frame) -> Drawing {
     let drawing = storage_requests(frame)
         + lane_names(frame)
         + lock_service(frame)
+        + network(frame)
         + downtime(frame)
         + overlaps(frame)
         + clients(frame)
@@ -69,23 +73,28 @@ pub fn lanes(frame: &Frame) -> Drawing {
     drawing + breaks + divergence(frame)
 }
 
-/// Draws what playback and a quiz add to the lanes.
-pub fn lane_overlays(frame: &Frame) -> Drawing {
-    Drawing::from(answer_mask(frame)) + speech_bubbles(frame)
-}
-
-/// Draws what playback and a drag add to the axis.
-pub fn axis_overlays(frame: &Frame) -> Drawing {
-    loss_flags(frame) + playhead(frame)
+/// Draws what playback, a quiz and a drag add.
+pub fn overlays(frame: &Frame) -> Drawing {
+    Drawing::from(answer_mask(frame)) + speech_bubbles(frame) + loss_flags(frame) + playhead(frame)
 }
 
 fn lock_service(frame: &Frame) -> Drawing {
-    let holders = match (frame.lanes.majority, frame.run.failover()) {
-        (Some(majority), _) => servers(frame, majority),
-        (None, Some(failover)) => failover_lanes(frame, &failover),
-        (None, None) => single_server(frame),
+    let holders = match frame.lanes.servers {
+        ServerLanes::Single => single_server(frame),
+        ServerLanes::Failover { ref failover, old, new } => {
+            failover_lanes(frame, failover, old, new)
+        }
+        ServerLanes::Strips { strips, .. } => server_strips(frame, strips),
+        ServerLanes::Rows { ref rows, .. } => server_rows(frame, rows),
     };
-    grants(frame) + holders + lock_delays(frame) + service_faults(frame)
+    let majority =
+        frame.lanes.majority().map(|row| state_row(frame, &frame.run.majority_states(), row));
+    grants(frame)
+        + holders
+        + majority
+        + tenure_ends(frame)
+        + lock_delays(frame)
+        + service_faults(frame)
 }
 
 fn storage_requests(frame: &Frame) -> Drawing {

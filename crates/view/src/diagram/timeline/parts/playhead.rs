@@ -27,18 +27,15 @@ fn message_in_flight(frame: &Frame) -> Option<Drawing> {
     let (message, progress) = frame.options.playhead?.message.as_ref()?;
     let client = frame.lanes.client(message.client);
     let (from, to) = if message.is_grant {
-        (frame.lanes.lock.bottom(), client.top)
+        (frame.lanes.holder_at(frame.now()?).bottom(), client.top)
     } else {
         (client.bottom(), frame.storage.data.top)
     };
-    let radius =
-        if frame.lanes.sizes.token_radius > 0.0 { frame.lanes.sizes.token_radius } else { 6.0 }
-            + 3.0;
+    let radius = frame.lanes.sizes.token_radius + 3.0;
     let x = frame.playhead_x().max(frame.left + radius);
     let y = from + (to - from) * progress;
-    let content = if frame.lanes.sizes.token_radius > 0.0 { &message.label } else { "" };
     Some(
         vertical(Layer::Top, x, from, y, Stroke::of_client(message.client, 2.0))
-            + icons::token(message.client, Point::new(x, y), radius, content, true),
+            + icons::token(message.client, Point::new(x, y), radius, &message.label, true),
     )
 }

@@ -1,17 +1,16 @@
 //! Shades the intervals in which no client works, or in which several do.
 
 use locksim_analysis::run::{Interval, NEVER, Overlap};
-use locksim_model::WorkloadKind;
+use locksim_model::{Time, WorkloadKind};
 
 use crate::diagram::collision::LabelAnchor;
-use crate::diagram::geometry::Rect;
+use crate::diagram::geometry::{Point, Rect};
 use crate::diagram::palette::ColorRole;
-use crate::diagram::shape::{Stroke, Style};
-use crate::diagram::timeline::drawing::{Drawing, Layer, Priority, first_label, rect, vertical};
+use crate::diagram::shape::Style;
+use crate::diagram::timeline::drawing::{Drawing, Layer, Priority, first_label, rect};
 use crate::diagram::timeline::frame::Frame;
-use crate::diagram::timeline::label::Label;
+use crate::diagram::timeline::label::{Label, SMALL_FONT_SIZE};
 use crate::diagram::timeline::lanes::Lane;
-use crate::diagram::timeline::options::Layout;
 use crate::text::labels;
 use crate::text::labels::LabelVariants;
 
@@ -30,31 +29,38 @@ pub fn downtime(frame: &Frame) -> Option<Drawing> {
     } else {
         (ColorRole::Foreground, ColorRole::Surface)
     };
-    let (top, bottom) = (lanes[0].top - 4.0, lanes[lanes.len() - 1].bottom() + 4.0);
-    let (from, y) = (frame.x(idle.from), (lanes[0].bottom() + lanes[1].top) / 2.0);
-    let area = Rect::new(from, top, frame.visible_x(idle.to), bottom);
-    let middle = LabelAnchor::Middle((from + frame.x(idle.to)) / 2.0);
-    let font_size = if frame.options.layout == Layout::Wide { frame.font_size() } else { 13 };
-    let centered = Label::floating(frame, labels::downtime(idle), middle, y, color)
-        .since(idle.to.min(run.end))
-        .max_offset(40.0)
-        .sized(font_size)
-        .on(background);
-    // A label that is wider than the interval extends to the right, where it does not hide the previous
-    // leader's last writes, unless the label of an overlap needs that space.
-    let mut alternatives = Vec::new();
-    if run.work_overlaps.is_empty() {
-        let longest = Label { texts: centered.texts[..1].to_vec(), ..centered };
-        alternatives.push(longest.between(from + 6.0, frame.right).max_offset(90.0));
-    }
-    alternatives.push(centered);
+    let band = Lane { top: lanes[0].bottom(), height: frame.lanes.sizes.gap }.inset(3.0);
+    let area = frame.area(band, idle);
+    let texts = labels::downtime(idle);
     Some(
-        rect(Layer::Background, area, Style::fill(background))
-            + first_label(Priority::Fault, alternatives),
+        rect(Layer::Background, frame.visible_area(band, idle), Style::fill(background))
+            + span_label(frame, texts, area, color, idle.to.min(run.end)),
     )
 }
 
-/// Draws a red background behind clients that work at the same time. If no work overlaps,
+/// Labels a shaded span, from the side if it is too narrow.
+fn span_label(
+    frame: &Frame,
+
+    texts: LabelVariants,
+    area: Rect,
+    color: ColorRole,
+    since: Time,
+) -> Drawing {
+    let Point { x, y } = area.center();
+    let name = Label::floating(frame, texts, LabelAnchor::Middle(x), y, color)
+        .since(since)
+        .sized(13)
+        .margin(1.0);
+    let fill =
+        if color == ColorRole::Danger { ColorRole::DangerSurface } else { ColorRole::Surface };
+    let mut places = vec![name.clone().between(area.left + 3.0, area.right - 3.0).on(fill)];
+    places.push(places[0].clone().sized(SMALL_FONT_SIZE).regular().margin(0.0));
+    places.extend(name.max_offset(20.0).pointing_to(area));
+    first_label(Priority::Violation, places)
+}
+
+/// Draws a red background between clients that work at the same time. If no work overlaps,
 /// highlights clients whose leases overlap instead.
 pub fn overlaps(frame: &Frame) -> Drawing {
     let mut drawing = Drawing::default();
@@ -73,44 +79,29 @@ pub fn overlaps(frame: &Frame) -> Drawing {
     drawing
 }
 
-/// Returns the lanes of the first and last clients involved in an overlap, or `None` if
-/// playback has not reached the overlap yet.
-fn outer_lanes(frame: &Frame, overlap: &Overlap) -> Option<[Lane; 2]> {
-    let ends = [overlap.clients.first()?, overlap.clients.last()?];
-    frame.has_reached(overlap.span.from).then(|| ends.map(|&id| frame.lanes.client(id)))
+/// Returns the space between the first and last clients of an overlap.
+fn between_clients(frame: &Frame, overlap: &Overlap) -> Option<Lane> {
+    let top = frame.lanes.client(*overlap.clients.first()?).bottom();
+    Some(Lane { top, height: frame.lanes.client(*overlap.clients.last()?).top - top })
 }
 
 fn overlap_shading(frame: &Frame, overlap: &Overlap) -> Option<Drawing> {
-    let [first, last] = outer_lanes(frame, overlap)?;
-    let area = Rect { top: first.top - 4.0, ..frame.visible_area(last.inset(-4.0), overlap.span) };
-    let stroke = Stroke::new(ColorRole::Danger, 1.5);
-    let edge = |x| vertical(Layer::Background, x, area.top, area.bottom, stroke);
+    let area = frame.visible_area(between_clients(frame, overlap)?, overlap.span);
+    let area = Rect { right: area.right.max(area.left + 3.0), ..area };
     Some(
         rect(Layer::Background, area, Style::fill(ColorRole::DangerSurface))
-            + edge(area.left)
-            + edge(area.right),
+            .since(frame, overlap.span.from),
     )
 }
 
 fn overlap_label(frame: &Frame, overlap: &Overlap, texts: LabelVariants) -> Option<Drawing> {
-    let [first, last] = outer_lanes(frame, overlap)?;
-    let (from, to) = (frame.x(overlap.span.from), frame.x(overlap.span.to));
-    // Other clients may lie between the two, so put the label directly above the last lane.
-    let above = frame.lanes.clients.iter().rfind(|lane| lane.top < last.top).unwrap_or(&first);
-    let y = (above.bottom() + last.top) / 2.0;
-    let at = |texts, anchor| {
-        Label::floating(frame, texts, anchor, y, ColorRole::Danger)
-            .since(overlap.span.from)
-            .sized(13)
-            .margin(1.0)
-            .transparent()
-    };
-    // If the overlap is too narrow for any text, the shortest text goes next to it.
-    let shortest = vec![texts.last()?.clone()];
-    let alternatives = vec![
-        at(texts, LabelAnchor::Middle((from + to) / 2.0)).between(from + 3.0, to - 3.0),
-        at(shortest.clone(), LabelAnchor::Beside(from - 6.0, to + 6.0)).max_offset(2.0),
-        at(shortest, LabelAnchor::Start(to + 6.0)).max_offset(2.0),
-    ];
-    Some(first_label(Priority::Conflict, alternatives))
+    // Other lanes may lie between the two clients, so the label is directly below the first.
+    let gap = Lane { height: frame.lanes.sizes.gap, ..between_clients(frame, overlap)? };
+    Some(span_label(
+        frame,
+        texts,
+        frame.area(gap, overlap.span),
+        ColorRole::Danger,
+        overlap.span.from,
+    ))
 }

@@ -1,104 +1,126 @@
 //! Draws the Redlock servers as thin strips or as named rows, above the row of their majority.
 
-use locksim_analysis::run::{ServerKey, ServiceFaultKind};
-use locksim_model::ServerId;
+use locksim_analysis::run::{Interval, NEVER, ServerKey, ServiceFaultKind};
+use locksim_model::{ClientId, ServerId};
 
-use super::lane_names::row_name;
-use super::lock::SERVER_DOWN_STYLE;
-use super::state_row::state_row;
-use crate::diagram::collision::LabelAnchor;
+use super::lane_names::{row_name, service_lane_name};
+use super::network::UNREACHABLE;
+use crate::diagram::geometry::Rect;
 use crate::diagram::palette::{ColorRole, Shade};
-use crate::diagram::shape::{Shape, Stroke, Style};
-use crate::diagram::timeline::drawing::{Drawing, Layer, Priority, horizontal, label, rect, shape};
+use crate::diagram::shape::{Stroke, Style};
+use crate::diagram::timeline::drawing::{
+    Drawing, Layer, Priority, bar_label, claim, first_label, horizontal, rect, round_rect,
+};
 use crate::diagram::timeline::frame::Frame;
 use crate::diagram::timeline::label::Label;
 use crate::diagram::timeline::lanes::Lane;
 use crate::text::{labels, server_name};
 
-pub fn servers(frame: &Frame, majority: Lane) -> Drawing {
+pub fn server_strips(frame: &Frame, strips: Lane) -> Drawing {
     let mut drawing = Drawing::default();
-    let run = frame.run;
-    for server in ServerId::first(run.setup().servers()) {
-        let row = frame.lanes.server(run, server);
-        if run.has_per_server_faults() {
-            drawing +=
-                row_name(frame, row, &server_name(server, run.setup()), ColorRole::Foreground)
-                    + server_partitions(frame, server, row);
-        }
-        let guide = Stroke::new(ColorRole::Hairline, 1.0);
-        drawing += horizontal(Layer::Backdrop, frame.left, frame.playhead_x(), row.middle(), guide);
-        let bar = row.inset((row.height * 0.15).min(1.2));
-        let keys = run.keys.iter().filter(|key| key.server == server);
-        for key in frame.thin_out(keys, frame.min_bar_spacing(), |key| (key.span.from, key.span.to))
-        {
-            drawing += lock_key(frame, key, bar);
-        }
-        for fault in run.service_faults.iter().filter(|fault| fault.server == server) {
-            if fault.kind == ServiceFaultKind::Restarted && frame.has_reached(fault.span.from) {
-                let area = bar.between(frame.x(fault.span.from), frame.visible_x(fault.span.to));
-                drawing += shape(Layer::Bar, Shape::rect(area, SERVER_DOWN_STYLE));
-            }
+    let count = frame.run.setup().servers();
+    let height = strips.height / f64::from(count);
+    for server in ServerId::first(count) {
+        let strip = Lane { top: strips.top + server.index() as f64 * height, height }
+            .inset((height * 0.15).min(1.2));
+        drawing += guide(frame, strip);
+        for key in visible_keys(frame, server) {
+            drawing += key_bar(frame, key, strip);
         }
     }
-    drawing + state_row(frame, &run.majority_states(), majority)
+    drawing + service_lane_name(frame, strips)
 }
 
-/// Draws a dotted line along a server's lane while a client is partitioned from that server.
-fn server_partitions(frame: &Frame, server: ServerId, lane: Lane) -> Drawing {
+pub fn server_rows(frame: &Frame, rows: &[Lane]) -> Drawing {
     let mut drawing = Drawing::default();
     let run = frame.run;
-    for client in run.attempts() {
-        for partition in
-            client.partitions.iter().filter(|partition| partition.server == Some(server))
-        {
-            let (id, from) = (client.id, frame.x(partition.span.from));
-            let stroke = Stroke::new(ColorRole::Muted, 2.0).dashed(2.0, 3.0);
-            drawing += horizontal(
-                Layer::Background,
-                from,
-                frame.visible_x(partition.span.to),
-                lane.middle(),
-                stroke,
-            )
-            .since(frame, partition.span.from);
-            // Put the label in the first gap between lock keys that is wide enough.
-            let keys = || {
-                run.keys
-                    .iter()
-                    .filter(|key| key.server == server && key.span.to > partition.span.from)
+    for (server, &row) in ServerId::first(run.setup().servers()).zip(rows) {
+        let keys = visible_keys(frame, server);
+        drawing += row_name(frame, row, &server_name(server, run.setup()), ColorRole::Foreground)
+            + guide(frame, row);
+        for client in run.attempts() {
+            for partition in
+                client.partitions.iter().filter(|partition| partition.server == Some(server))
+            {
+                drawing += server_partition(frame, client.id, partition.span, row, &keys);
+            }
+        }
+        for key in keys {
+            let (area, color) =
+                (frame.area(row, key.span), ColorRole::Client(key.client, Shade::Text));
+            let own = run
+                .attempts()
+                .filter(|client| client.id == key.client)
+                .flat_map(|client| &client.partitions);
+            let bands = own.filter(|partition| {
+                partition.server == Some(server) && partition.span.to > key.span.from
+            });
+            let area = Rect {
+                right: bands.map(|band| frame.x(band.span.from)).fold(area.right, f64::min),
+                ..area
             };
-            let starts = [from].into_iter().chain(keys().map(|key| frame.x(key.span.to)));
-            let ends = keys().map(|key| frame.x(key.span.from)).chain([frame.right]);
-            let Some((min_x, to)) = starts.zip(ends).find(|(from, to)| to - from > 64.0) else {
-                continue;
-            };
-            let texts = labels::unreachable_server(id);
-            let unreachable = Label::floating(
-                frame,
-                texts,
-                LabelAnchor::Start(min_x + 4.0),
-                lane.middle(),
-                ColorRole::Foreground,
-            )
-            .since(partition.span.from)
-            .between(min_x, to.min(frame.x(partition.span.to)));
-            drawing += label(Priority::Fault, unreachable.sized(frame.row_font_size()).regular());
+            let owner = Label::in_bar(frame, labels::server_key(key.client), area, color);
+            drawing += key_bar(frame, key, row)
+                + claim(Rect { right: area.right.min(area.left + 20.0), ..area })
+                + bar_label(Priority::Lock, owner.sized(frame.row_font_size()).regular());
+        }
+        for fault in &run.service_faults {
+            if (fault.server, fault.kind) == (server, ServiceFaultKind::Restarted) {
+                drawing +=
+                    rect(Layer::Bar, frame.visible_area(row, fault.span), Style::fill(UNREACHABLE));
+            }
         }
     }
     drawing
 }
 
-/// Draws a bar for a lock key on one server.
-fn lock_key(frame: &Frame, key: &ServerKey, lane: Lane) -> Drawing {
+fn visible_keys<'a>(frame: &Frame<'a>, server: ServerId) -> Vec<&'a ServerKey> {
+    let keys = frame.run.keys.iter().filter(|key| key.server == server);
+    frame.thin_out(keys, frame.min_bar_spacing(), |key| (key.span.from, key.span.to))
+}
+
+fn guide(frame: &Frame, row: Lane) -> Drawing {
+    let stroke = Stroke::new(ColorRole::Hairline, 1.0);
+    horizontal(Layer::Backdrop, frame.left, frame.playhead_x(), row.middle(), stroke)
+}
+
+/// Draws a band while a client cannot reach a server, labeled between the keys of other clients.
+fn server_partition(
+    frame: &Frame,
+    client: ClientId,
+    span: Interval,
+    row: Lane,
+    keys: &[&ServerKey],
+) -> Drawing {
+    let mut drawing =
+        round_rect(Layer::Background, frame.visible_area(row, span), 4.0, Style::fill(UNREACHABLE));
+    let (mut places, mut from) = (Vec::new(), span.from);
+    // The client's own keys outlive the connection, so the band passes over them.
+    for key in keys.iter().filter(|key| key.client == client) {
+        let both = Interval { from: span.from.max(key.span.from), to: span.to.min(key.span.to) };
+        drawing +=
+            rect(Layer::Marker, frame.visible_area(row.inset(2.0), both), Style::fill(UNREACHABLE));
+    }
+    for taken in keys
+        .iter()
+        .filter(|key| key.client != client)
+        .map(|key| key.span)
+        .chain([Interval { from: NEVER, to: NEVER }])
+    {
+        let gap = frame.area(row, Interval { from, to: taken.from.min(span.to) });
+        let name =
+            Label::in_bar(frame, labels::unreachable_server(client), gap, ColorRole::Foreground);
+        places.push(name.regular().tight());
+        drawing += claim(Rect { left: gap.left.max(gap.right - 64.0), ..gap });
+        from = from.max(taken.to);
+    }
+    drawing + first_label(Priority::Fault, places)
+}
+
+fn key_bar(frame: &Frame, key: &ServerKey, row: Lane) -> Drawing {
     let left = frame.x(key.span.from);
-    let outline = ColorRole::Client(key.client, Shade::Outline);
-    let style = Style::fill(ColorRole::for_client(key.client)).with_stroke(outline, 1.0);
-    let area = lane.between(left + 0.7, frame.visible_x(key.span.to).max(left + 1.5));
-    let owner = frame.run.has_per_server_faults().then(|| {
-        let (texts, color) =
-            (labels::server_key(key.client), ColorRole::Client(key.client, Shade::Text));
-        let owner = Label::in_bar(frame, texts, frame.area(lane, key.span), color);
-        label(Priority::Routine, owner.sized(frame.row_font_size()).regular())
-    });
-    rect(Layer::Bar, area, style).since(frame, key.span.from) + owner
+    let style =
+        Style { stroke: Some(Stroke::of_client(key.client, 1.0)), ..Style::holder(key.client) };
+    let area = row.between(left + 0.7, frame.visible_x(key.span.to).max(left + 1.5));
+    rect(Layer::Bar, area, style).since(frame, key.span.from)
 }

@@ -7,7 +7,7 @@ use super::lane_names::row_name;
 use crate::diagram::metrics::text_width;
 use crate::diagram::palette::{ColorRole, Shade};
 use crate::diagram::shape::{Shape, Style};
-use crate::diagram::timeline::drawing::{Drawing, Layer, Priority, label, shape};
+use crate::diagram::timeline::drawing::{Drawing, Layer, Priority, bar_label, shape};
 use crate::diagram::timeline::frame::Frame;
 use crate::diagram::timeline::label::Label;
 use crate::diagram::timeline::lanes::Lane;
@@ -48,7 +48,7 @@ pub fn state_row(frame: &Frame, states: &[StateSpan], row: Lane) -> Drawing {
             let texts = labels::deciding_state(state, frame.run.setup());
             let area = row.between(frame.x(from), frame.x(to));
             let state = Label::in_bar(frame, texts, area, ColorRole::Foreground);
-            drawing += label(Priority::Conflict, state.sized(font_size).regular());
+            drawing += bar_label(Priority::Conflict, state.sized(font_size).regular());
         }
     }
     drawing

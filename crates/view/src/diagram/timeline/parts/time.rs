@@ -60,8 +60,11 @@ pub fn axis_breaks(frame: &Frame, lanes: &Drawing) -> Drawing {
         let storage = frame.storage.data;
         for lane in frame.lanes.all().into_iter().filter(|lane| !is_empty || *lane != storage) {
             let area = Rect::new(left - 1.0, lane.top - 2.0, right + 1.0, lane.bottom() + 2.0);
-            drawing += obstacle(area, ObstacleKind::Line)
-                + is_covered(lanes, lane, (left + right) / 2.0).then(|| jagged_gap(area));
+            let gap = is_covered(lanes, lane, (left + right) / 2.0).then(|| jagged_gap(area));
+            // During playback, a bar may still grow across the break.
+            if gap.is_some() || frame.now().is_some() {
+                drawing += obstacle(area, ObstacleKind::Line) + gap;
+            }
         }
     }
     drawing
@@ -187,7 +190,7 @@ fn ticks(frame: &Frame, y: f64, breaks: &[(f64, f64)]) -> Drawing {
             let time = Text::new(label, Point::new(left, y + 13.0), FONT_SIZE, ColorRole::Muted);
             let time = solid(area) + text(Layer::Text, time);
             drawing += request(
-                Priority::Immediate,
+                Priority::Optional,
                 vec![time.if_free(area.inflated(5.0), ObstacleKind::Solid)],
             );
         }

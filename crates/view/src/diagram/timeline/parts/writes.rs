@@ -9,12 +9,17 @@ use crate::diagram::geometry::{Point, Rect, Within as _};
 use crate::diagram::palette::ColorRole;
 use crate::diagram::shape::{Stroke, Style};
 use crate::diagram::timeline::drawing::{
-    Drawing, Layer, Priority, arrow, circle, corridor, label, request, solid,
+    Candidate, Drawing, Layer, Priority, arrow, claim, corridor, informative_label, label, line,
+    request, round_rect, solid,
 };
 use crate::diagram::timeline::frame::Frame;
 use crate::diagram::timeline::icons;
 use crate::diagram::timeline::label::Label;
+use crate::diagram::timeline::lanes::BARRIER_SPACE;
 use crate::text::{labels, token_or_version};
+
+/// Half the width of the barrier at which a rejected write stops, in pixels.
+const BARRIER_REACH: f64 = 15.0;
 
 pub fn writes(frame: &Frame) -> Drawing {
     let mut drawing = Drawing::default();
@@ -24,12 +29,9 @@ pub fn writes(frame: &Frame) -> Drawing {
             .thin_out(arrivals, frame.min_bar_spacing(), |email| (email.write.sent_at, email.at));
     }
     for arrival in &arrivals {
-        drawing += match frame.storage.divider {
-            Some(top) => compared_write(frame, arrival, top),
-            None => write(frame, arrival),
-        };
+        drawing += write(frame, arrival);
     }
-    drawing + write_tokens(frame, &arrivals)
+    drawing
 }
 
 /// Returns where a write leaves its client and where it reaches storage.
@@ -51,139 +53,92 @@ pub fn routine_write(frame: &Frame, client: ClientId, sent: Time, arrived: Time)
     )
 }
 
-/// Returns the gap between a write's arrowhead and the storage lane, in pixels. The gap keeps
-/// the write's token from covering the arrowhead.
-fn arrow_clearance(frame: &Frame, arrival: &WriteArrival) -> f64 {
-    if token_or_version(&arrival.write, frame.run.setup()).is_empty() {
-        0.0
-    } else {
-        frame.lanes.sizes.token_radius
-    }
-}
-
-/// Draws a write's arrow from `top` to the comparison's storage lane.
-fn compared_write(frame: &Frame, arrival: &WriteArrival, top: f64) -> Drawing {
-    let [from, to] = [top, frame.storage.data.top].map(|y| Point::new(frame.x(arrival.at), y));
-    corridor(from, to)
-        + arrow(
-            from,
-            to.offset(0.0, -arrow_clearance(frame, arrival)),
-            Stroke::of_client(arrival.write.client, 2.0),
-        )
-        .since(frame, arrival.at)
-}
-
-/// Draws a write's arrow from its client to storage.
+/// Draws a write's arrow, which ends at storage or at a barrier above it.
 fn write(frame: &Frame, arrival: &WriteArrival) -> Drawing {
-    let client = arrival.write.client;
+    let (client, radius) = (arrival.write.client, frame.lanes.sizes.token_radius);
     let [from, to] = write_path(frame, client, arrival.write.sent_at, arrival.at);
-    let at = |fraction: f64| from.lerp(to, fraction);
-    let mut drawing = corridor(from, to);
-    let is_visible =
-        frame.has_reached(if arrival.is_slow { arrival.write.sent_at } else { arrival.at });
-    if is_visible {
-        let fraction = if arrival.is_slow && !frame.has_reached(arrival.at) {
-            ((frame.playhead_x() - from.x) / (to.x - from.x)).within(0.0, 1.0)
+    let from = frame.storage.divider.map_or(from, |y| Point { y, ..to });
+    let to = to.offset(0.0, if arrival.is_rejected { -BARRIER_SPACE } else { 0.0 });
+    let content = token_or_version(&arrival.write, frame.run.setup());
+    let stroke = Stroke::of_client(client, 2.0);
+    let mut drawing =
+        Drawing::from(arrival.is_rejected.then(|| barrier(frame, to).since(frame, arrival.at)));
+    let mut candidates = Vec::new();
+
+    if !content.is_empty() {
+        let half_width = icons::token_half_width(&content, radius);
+        let x = frame.icon_x(arrival.at, half_width);
+        let ending_at = |center: Point| (center, center.lerp(from, radius / from.distance(center)));
+        // A token rests on the barrier, rides on the arrow to an envelope, or is halfway into storage.
+        let (center, tip) = if arrival.is_rejected {
+            ending_at(Point::new(x, to.y - radius))
+        } else if frame.run.workload().is_scheduled() && !arrival.is_slow {
+            (Point::new(x, to.y - radius - BARRIER_SPACE), to)
         } else {
-            1.0
+            ending_at(Point::new(x, to.y))
         };
-        let stroke = Stroke::of_client(client, 2.0);
-        let length = from.distance(to);
-        drawing +=
-            arrow(from, at(fraction.min(1.0 - arrow_clearance(frame, arrival) / length)), stroke);
-        if fraction < 1.0 {
-            let radius = if frame.lanes.sizes.token_radius > 0.0 {
-                frame.lanes.sizes.token_radius
-            } else {
-                6.0
-            };
-            let style =
-                Style::fill(ColorRole::for_client(client)).with_stroke(ColorRole::Background, 2.0);
-            drawing += circle(Layer::Top, at(fraction), radius, style);
-        }
+        let area = icons::token_area(center, radius, &content);
+        let token = arrow(from, tip, stroke)
+            + icons::token(client, center, radius, &content, false)
+            + solid(area);
+        candidates.push(token.since(frame, arrival.at).if_free(area, ObstacleKind::Solid));
+        drawing += claim(area) + corridor(from, tip);
     }
-    if arrival.is_slow && frame.lanes.sizes.token_radius > 0.0 {
-        let below = frame.lanes.clients.get(client.index() + 1).unwrap_or(&frame.storage.data);
-        let y = (from.y + below.top) / 2.0;
-        let x = at((y - from.y) / (to.y - from.y)).x;
-        let texts = labels::slow_write(client, arrival.sent.delay);
-        let slow =
-            Label::floating(frame, texts, LabelAnchor::Start(x + 14.0), y, ColorRole::Foreground);
-        drawing += label(Priority::Conflict, slow.since(arrival.write.sent_at).max_offset(120.0));
+    candidates.push(Candidate::Fallback(arrow(from, to, stroke).since(frame, arrival.at)));
+    if arrival.is_slow && frame.storage.divider.is_none() {
+        drawing += slow_write(frame, arrival, from, to);
     }
-    drawing
+    let priority = if arrival.is_decisive { Priority::Symbol } else { Priority::Token };
+    drawing + corridor(from, to) + request(priority, candidates)
 }
 
-/// Draws the token or version of each write. Where tokens overlap, only one keeps its full
-/// size, and the others shrink to dots. A write that decides the outcome takes priority.
-fn write_tokens(frame: &Frame, arrivals: &[WriteArrival]) -> Drawing {
-    let mut drawing = Drawing::default();
-    let radius = frame.lanes.sizes.token_radius;
-    let content = |arrival: &WriteArrival| token_or_version(&arrival.write, frame.run.setup());
-    let texts: Vec<String> = arrivals.iter().map(content).collect();
-    let half_widths: Vec<f64> =
-        texts.iter().map(|text| icons::token_half_width(text, radius)).collect();
-    let x = |(arrival, half_width): (&WriteArrival, &f64)| {
-        frame.x(arrival.at).max(frame.left + half_width - 1.0).min(frame.right - half_width + 1.0)
-    };
-    let mut positions: Vec<f64> = arrivals.iter().zip(&half_widths).map(x).collect();
-    // Shift a token that barely overlaps the next one to the left. It still covers its arrow.
-    for index in (1..positions.len()).rev() {
-        let shifted = positions[index] - (half_widths[index] + half_widths[index - 1]) - 1.1;
-        if (0.0..radius * 0.7).contains(&(positions[index - 1] - shifted))
-            && shifted > frame.left + half_widths[index - 1]
-        {
-            positions[index - 1] = shifted;
-        }
-    }
-    let rank = |index: usize| (arrivals[index].is_decisive, index);
-    let is_dot = |index: usize| {
-        let hides = |other: usize| {
-            (positions[other] - positions[index]).abs()
-                < half_widths[other] + half_widths[index] + 1.0
-                && rank(other) > rank(index)
-        };
-        (0..arrivals.len()).any(hides)
-    };
-    // Draw dots first, so that full tokens appear on top.
-    let carrying =
-        (0..arrivals.len()).filter(|&index| arrow_clearance(frame, &arrivals[index]) > 0.0);
-    let (dots, circles): (Vec<usize>, Vec<usize>) = carrying.partition(|&index| is_dot(index));
-    let dots = dots.into_iter().map(|index| (index, true));
-    for (index, is_dot) in dots.chain(circles.into_iter().map(|index| (index, false))) {
-        let arrival = &arrivals[index];
-        let text = if is_dot { "" } else { &texts[index] };
-        let radius = if text.is_empty() { (radius * 0.55).max(4.5) } else { radius };
-        let center = Point::new(positions[index], frame.storage.data.top);
-        let area = Rect::around(center, icons::token_half_width(text, radius) + 1.0, radius);
-        drawing += solid(area)
-            + icons::token(arrival.write.client, center, radius, text, false)
-                .since(frame, arrival.at);
-    }
-    drawing
+/// Labels a delayed write, and draws how far it has come during playback.
+fn slow_write(frame: &Frame, arrival: &WriteArrival, from: Point, to: Point) -> Drawing {
+    let (client, sent, sizes) = (arrival.write.client, arrival.write.sent_at, frame.lanes.sizes);
+    let in_flight = (frame.has_reached(sent) && !frame.has_reached(arrival.at)).then(|| {
+        let position =
+            from.lerp(to, ((frame.playhead_x() - from.x) / (to.x - from.x)).within(0.0, 1.0));
+        line(Layer::Marker, &[from, position], Stroke::of_client(client, 2.0))
+            + icons::token(client, position, sizes.token_radius, "", true)
+    });
+    let start = from.lerp(to, sizes.gap / 2.0 / (to.y - from.y));
+    let texts = labels::slow_write(client, arrival.sent.delay);
+    let delay = Label::floating(
+        frame,
+        texts,
+        LabelAnchor::Start(start.x + 14.0),
+        start.y,
+        ColorRole::Foreground,
+    );
+    label(Priority::Conflict, delay.since(sent).max_offset(160.0)) + in_flight
 }
 
-/// Returns the horizontal center and half the width of a rejected write's shield, in pixels.
-pub fn shield_extent(frame: &Frame, rejected: &RejectedWrite) -> (f64, f64) {
-    // Cap the shield size, because the storage lane grows with the number of clients.
-    let half = frame.storage.data.height.min(62.0) * 0.38;
-    (frame.x(rejected.at).min(frame.right - half), half)
-}
-
-/// Draws a shield below the token of a rejected write.
-pub fn rejection(frame: &Frame, rejected: &RejectedWrite) -> Drawing {
-    let (lane, (x, half)) = (frame.storage.data, shield_extent(frame, rejected));
+/// Draws the barrier whose top edge stops a write at `at`. During playback, it widens at the impact.
+pub fn barrier(frame: &Frame, at: Point) -> Drawing {
     let progress = frame.options.playhead.map_or(1.0, |playhead| playhead.impact_progress);
-    let scale = 1.0 + 1.4 * progress * (1.0 - progress);
+    let area = |reach: f64| Rect::new(at.x - reach, at.y, at.x + reach, at.y + 6.0);
+    let reach = BARRIER_REACH * (1.0 + 1.4 * progress * (1.0 - progress));
+    round_rect(Layer::Top, area(reach), 2.0, Style::fill(ColorRole::Foreground))
+        + solid(area(BARRIER_REACH))
+}
+
+/// Says why a write is rejected, next to its barrier or else below storage.
+pub fn rejection(frame: &Frame, rejected: &RejectedWrite) -> Drawing {
     let texts = match frame.options.protects {
         Some(Resource::Effect) => labels::deduplicated_request(),
         Some(Resource::Data | Resource::Work) | None => {
             labels::rejected_write(frame.run.setup(), rejected)
         }
     };
-    let reason = Label::below_storage(frame, texts, LabelAnchor::Middle(x), ColorRole::Foreground);
-    solid(Rect::new(x - half, lane.top, x + half, lane.bottom() + 2.0))
-        + icons::shield(Point::new(x, lane.top + half + 7.0), half * scale)
-            .since(frame, rejected.at)
-        + label(Priority::Violation, reason.since(rejected.at))
+    let (x, y) = (frame.x(rejected.at), frame.storage.data.top - BARRIER_SPACE - 10.0);
+    let below = Label::below_storage(frame, texts, LabelAnchor::Middle(x), ColorRole::Foreground)
+        .since(rejected.at);
+    let mut places = below
+        .clone()
+        .at_y(y)
+        .sized(13)
+        .max_offset(24.0)
+        .either_side(x - BARRIER_REACH - 4.0, x + BARRIER_REACH + 4.0);
+    places.push(below);
+    informative_label(Priority::Violation, places)
 }

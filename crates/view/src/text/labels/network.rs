@@ -1,0 +1,64 @@
+//! Labels for partitions and outages, and for the messages that are lost in them.
+
+use locksim_analysis::Run;
+use locksim_analysis::run::{Interval, NEVER, ServiceFault, Tenure};
+use locksim_model::causes::FailedMessages;
+use locksim_model::fact::{MessageFate, MessageHeader, MessageTopic};
+use locksim_model::{ClientId, Route, ServiceKind, Setup};
+
+use super::LabelVariants;
+use super::lock::service_fault;
+use crate::text::names::backend_name;
+use crate::text::phrases::format_duration;
+
+/// Labels a partition between a client and the whole lock service.
+pub fn partition(client: ClientId, service: ServiceKind, span: Interval) -> LabelVariants {
+    let effect = format!("{client} cannot reach {}", backend_name(service));
+    let timed =
+        (span.to != NEVER).then(|| format!("{effect} for {}", format_duration(span.duration())));
+    timed
+        .into_iter()
+        .chain([effect, format!("{client} is partitioned"), "partition".into()])
+        .collect()
+}
+
+/// Labels a server that a client cannot reach.
+pub fn unreachable_server(client: ClientId) -> LabelVariants {
+    vec![format!("{client} cannot reach it"), format!("{client} isolated")]
+}
+
+/// Labels an outage or an election, naming the holder if its lock survives.
+pub fn outage(run: &Run, fault: &ServiceFault) -> LabelVariants {
+    let is_kept = |tenure: &&Tenure| tenure.span.to >= fault.span.to && fault.span.to != NEVER;
+    let mut variants = service_fault(run, fault);
+    if let Some(tenure) = run.tenure_at(fault.span.from).filter(is_kept) {
+        variants.insert(0, format!("{}; {}’s lock remains", variants[0], tenure.client));
+    }
+    variants
+}
+
+/// Labels a streak of messages between a client and the lock service that are lost or refused.
+pub fn lost_messages(streak: &FailedMessages, setup: &Setup) -> LabelVariants {
+    let MessageHeader { client, route, topic, .. } = streak.header;
+    let [one, many] = match (route, topic) {
+        (_, MessageTopic::Grant) => ["grant", "grants"],
+        (Route::FromService(_), _) => ["reply", "replies"],
+        (_, MessageTopic::Renewal) if !setup.profile().has_lease() => ["lock check", "lock checks"],
+        (_, MessageTopic::Renewal) => ["renewal", "renewals"],
+        (_, MessageTopic::Release) => ["release", "releases"],
+        (
+            _,
+            MessageTopic::Request
+            | MessageTopic::Notification
+            | MessageTopic::Read
+            | MessageTopic::Write,
+        ) => ["request", "requests"],
+    };
+    let (noun, verb) = if streak.first < streak.last { (many, "are") } else { (one, "is") };
+    let fate = if streak.fate == MessageFate::Refused { "refused" } else { "lost" };
+    let subject = match route {
+        Route::FromService(_) | Route::FromStorage => format!("the {noun} to {client}"),
+        Route::ToService(_) | Route::ToStorage => format!("{client}’s {noun}"),
+    };
+    vec![format!("{subject} {verb} {fate}"), format!("{noun} {fate}")]
+}
