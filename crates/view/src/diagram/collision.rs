@@ -3,8 +3,7 @@
 use super::geometry::Rect;
 use super::metrics::text_width;
 
-/// The kind of element that occupies an area. From the first kind to the last, less
-/// must avoid it.
+/// The kind of element that occupies an area. Each kind restricts less than the one before it.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum ObstacleKind {
     /// A label or marker.
@@ -62,8 +61,7 @@ pub struct LabelConstraints {
 pub struct PlacedLabel {
     /// The left edge.
     pub x: f64,
-    /// The width, including the icon.
-    pub width: f64,
+
     /// The text to display, which is the longest candidate that fits.
     pub text: String,
 }
@@ -112,7 +110,7 @@ impl FreeSpace {
             };
             if let Some(x) = self.nearest_free_x(preferred, width, (top, bottom), constraints) {
                 self.reserve(Rect::new(x, top, x + width, bottom), ObstacleKind::Solid);
-                return Some(PlacedLabel { x, width, text: text.clone() });
+                return Some(PlacedLabel { x, text: text.clone() });
             }
         }
         None

@@ -1,4 +1,4 @@
-//! Points, sizes and rectangles. Lengths are in CSS pixels, and `y` increases downward.
+//! Points and rectangles. Lengths are in CSS pixels, and `y` increases downward.
 
 use std::f64::consts::FRAC_1_SQRT_2;
 
@@ -63,19 +63,6 @@ impl Point {
     }
 }
 
-/// A width and a height.
-#[derive(Clone, Copy, PartialEq, Debug)]
-pub struct Size {
-    pub width: f64,
-    pub height: f64,
-}
-
-impl Size {
-    pub const fn new(width: f64, height: f64) -> Size {
-        Size { width, height }
-    }
-}
-
 /// An axis-aligned rectangle.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Rect {
@@ -93,11 +80,6 @@ impl Rect {
     /// Creates a rectangle from its edges.
     pub const fn new(left: f64, top: f64, right: f64, bottom: f64) -> Rect {
         Rect { left, top, right, bottom }
-    }
-
-    /// Creates a rectangle from its top left corner and its size.
-    pub(crate) fn sized(corner: Point, size: Size) -> Rect {
-        Rect::new(corner.x, corner.y, corner.x + size.width, corner.y + size.height)
     }
 
     /// Creates a rectangle that is centered on a point.

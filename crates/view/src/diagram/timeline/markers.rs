@@ -92,13 +92,13 @@ impl StepMarker {
             Shape::round_rect(self.area.inflated(growth), 4.0 + growth, Style::fill(color))
         };
         let size = 12 + growth as i32;
-        let number =
-            Text::new(self.number.to_string(), self.area.center(), size, ColorRole::Background);
-        [
-            square(growth + 1.0, ColorRole::Background),
-            square(growth, color),
-            Shape::Text(Text { is_centered: true, is_bold: true, ..number }),
-        ]
+        let number = Text::centered(
+            &self.number.to_string(),
+            self.area.center(),
+            size,
+            ColorRole::Background,
+        );
+        [square(growth + 1.0, ColorRole::Background), square(growth, color), Shape::Text(number)]
     }
 }
 

@@ -5,9 +5,8 @@
 //! playback it shows the state at one [`Playhead`]: later events are hidden, and a message may be
 //! in flight.
 //!
-//! ```text
-//! run, options ──▶ lanes, axis ──▶ parts: fn(&Frame) -> Drawing ──▶ placement ──▶ shapes
-//! ```
+//! The lanes and the axis are laid out first. Each part then draws itself within them, and a last
+//! pass finds room for the markers and labels.
 
 mod drawing;
 mod frame;
@@ -142,10 +141,8 @@ fn draw_stacked_runs(
         overlays,
     );
     let (line, top) = (upper.height + GAP / 2.0, upper.height + GAP);
-    let line = Shape::Line {
-        points: vec![Point::new(0.0, line), Point::new(options.width, line)],
-        stroke: Stroke::new(ColorRole::Hairline, 1.0),
-    };
+    let stroke = Stroke::new(ColorRole::Hairline, 1.0);
+    let line = Shape::line(Point::new(0.0, line), Point::new(options.width, line), stroke);
     let lower_shapes = lower.shapes.iter().map(|shape| shape.translated(0.0, top));
     let shapes = upper.shapes.into_iter().chain([line]).chain(lower_shapes).collect();
     Diagram { height: top + lower.height, shapes, ..upper }

@@ -8,7 +8,7 @@ use super::icons;
 use super::label::{Label, Visibility};
 use super::markers::StepMarker;
 use crate::diagram::collision::{FreeSpace, LabelConstraints, ObstacleKind, PlacedLabel};
-use crate::diagram::geometry::{Point, Rect, Size};
+use crate::diagram::geometry::{Point, Rect};
 use crate::diagram::metrics::text_width;
 use crate::diagram::shape::{Shape, Style, Text};
 
@@ -101,8 +101,9 @@ fn placed_label(frame: &Frame, label: &Label, placed: &PlacedLabel) -> Option<Dr
     };
     let background = label.background.map(|color| {
         // Text widths are overestimates, so the background is slightly narrower.
-        let size = Size::new(icon_width + width(content) * 0.98 + 8.0, f64::from(font_size) * 1.3);
-        let area = Rect::sized(Point::new(placed.x - 4.0, y - size.height / 2.0), size);
+        let half_height = f64::from(font_size) * 0.65;
+        let right = start.x + width(content) * 0.98 + 4.0;
+        let area = Rect::new(placed.x - 4.0, y - half_height, right, y + half_height);
         round_rect(Layer::Text, area, 3.0, Style::fill(color))
     });
     let icon =

@@ -201,8 +201,7 @@ fn find_stray_icon(run: &Run, diagram: &Diagram, now: Option<Time>) -> Option<St
         };
         let reach = area.left - 2.5..=area.right + 2.5;
         let is_touched = |&at: &Time| reach.contains(&(diagram.axis_left + diagram.axis.x(at)));
-        (!times.iter().any(is_touched))
-            .then(|| format!("the icon at {area:?} is away from its time"))
+        (!times.iter().any(is_touched)).then(|| format!("the icon at {area:?} is not at its time"))
     })
 }
 

@@ -31,7 +31,7 @@ pub fn effects(frame: &Frame, resource: Resource) -> Drawing {
     let run = frame.run;
     let mut drawing = job_schedule(frame);
 
-    if let Some(accepted) = run.accepted_writes.iter().find(|accepted| is_repeat(accepted)) {
+    if let Some(accepted) = run.first_violating_write() {
         let twice =
             Label::violation(frame, labels::duplicate_effect(resource), frame.x(accepted.at));
         drawing += effect(frame, accepted, resource)

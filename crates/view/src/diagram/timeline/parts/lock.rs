@@ -153,20 +153,19 @@ pub fn tenure_ends(frame: &Frame) -> Drawing {
 /// Explains why a released lock stays free although a client is waiting for it.
 fn free_until_poll(frame: &Frame, index: usize) -> Option<Drawing> {
     let run = frame.run;
+    if !run.setup().profile().is_timed_by_waiters() {
+        return None;
+    }
     let [tenure, next, ..] = &run.tenures[index..] else { return None };
     let (waiter, span) =
         (run.attempt_for_tenure(index + 1), Interval { from: tenure.span.to, to: next.span.from });
     let is_undisturbed =
         !waiter.has_faults() && run.lost_messages(waiter.id).all(|streak| streak.last < span.from);
-    (run.setup().profile().is_timed_by_waiters()
-        && waiter.requested_at? < span.from
-        && is_undisturbed)
-        .then(|| {
-            let area = frame.area(frame.lanes.holder_at(span.to), span);
-            let free =
-                Label::in_bar(frame, labels::free_until_poll(waiter.id), area, ColorRole::Muted);
-            label(Priority::Routine, free.regular().tight().since(span.to))
-        })
+    (waiter.requested_at? < span.from && is_undisturbed).then(|| {
+        let area = frame.area(frame.lanes.holder_at(span.to), span);
+        let free = Label::in_bar(frame, labels::free_until_poll(waiter.id), area, ColorRole::Muted);
+        label(Priority::Routine, free.regular().tight().since(span.to))
+    })
 }
 
 /// Returns the x coordinate of the grant that follows a tenure, or of the end of the axis.

@@ -24,18 +24,19 @@ pub fn downtime(frame: &Frame) -> Option<Drawing> {
     };
     let idle = run.longest_idle_interval().filter(is_shown)?;
     let is_violation = idle.to == NEVER || run.trace.outcome.stepdowns > 0;
-    let (color, background) = if is_violation {
-        (ColorRole::Danger, ColorRole::DangerSurface)
-    } else {
-        (ColorRole::Foreground, ColorRole::Surface)
-    };
+    let color = if is_violation { ColorRole::Danger } else { ColorRole::Foreground };
     let band = Lane { top: lanes[0].bottom(), height: frame.lanes.sizes.gap }.inset(3.0);
     let area = frame.area(band, idle);
     let texts = labels::downtime(idle);
     Some(
-        rect(Layer::Background, frame.visible_area(band, idle), Style::fill(background))
+        rect(Layer::Background, frame.visible_area(band, idle), Style::fill(shading(color)))
             + span_label(frame, texts, area, color, idle.to.min(run.end)),
     )
+}
+
+/// Returns the fill of a span whose label has `color`.
+fn shading(color: ColorRole) -> ColorRole {
+    if color == ColorRole::Danger { ColorRole::DangerSurface } else { ColorRole::Surface }
 }
 
 /// Labels a shaded span, from the side if it is too narrow.
@@ -52,9 +53,8 @@ fn span_label(
         .since(since)
         .sized(13)
         .margin(1.0);
-    let fill =
-        if color == ColorRole::Danger { ColorRole::DangerSurface } else { ColorRole::Surface };
-    let mut places = vec![name.clone().between(area.left + 3.0, area.right - 3.0).on(fill)];
+    let mut places =
+        vec![name.clone().between(area.left + 3.0, area.right - 3.0).on(shading(color))];
     places.push(places[0].clone().sized(SMALL_FONT_SIZE).regular().margin(0.0));
     places.extend(name.max_offset(20.0).pointing_to(area));
     first_label(Priority::Violation, places)

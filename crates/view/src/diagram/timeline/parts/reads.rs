@@ -15,7 +15,7 @@ use crate::diagram::timeline::label::Label;
 use crate::diagram::timeline::lanes::Lane;
 use crate::text::labels;
 
-/// The radius of the dot at the start of a read without a token, in pixels.
+/// The radius of the dot at the start of a read , in pixels.
 const DOT_RADIUS: f64 = 3.0;
 
 pub fn reads(frame: &Frame) -> Drawing {
@@ -45,11 +45,9 @@ fn read_token(frame: &Frame, read: &StorageRead) -> Option<Drawing> {
     let (token, radius) = (read.token?, frame.lanes.sizes.token_radius);
     let content = token.to_string();
     let half_width = icons::token_half_width(&content, radius);
+    let served = origin(frame, read);
     let at = |shift: f64| {
-        let center = Point::new(
-            (origin(frame, read).x - shift).max(frame.left + half_width),
-            origin(frame, read).y,
-        );
+        let center = Point::new((served.x - shift).max(frame.left + half_width), served.y);
         let area = icons::token_area(center, radius, &content);
         let drawing = icons::token(read.client, center, radius, &content, false) + solid(area);
         drawing.since(frame, read.received_at).if_free(area, ObstacleKind::Solid)

@@ -38,25 +38,24 @@ pub fn server_rows(frame: &Frame, rows: &[Lane]) -> Drawing {
         let keys = visible_keys(frame, server);
         drawing += row_name(frame, row, &server_name(server, run.setup()), ColorRole::Foreground)
             + guide(frame, row);
+        let mut partitions = Vec::new();
         for client in run.attempts() {
             for partition in
                 client.partitions.iter().filter(|partition| partition.server == Some(server))
             {
                 drawing += server_partition(frame, client.id, partition.span, row, &keys);
+                partitions.push((client.id, partition.span));
             }
         }
         for key in keys {
             let (area, color) =
                 (frame.area(row, key.span), ColorRole::Client(key.client, Shade::Text));
-            let own = run
-                .attempts()
-                .filter(|client| client.id == key.client)
-                .flat_map(|client| &client.partitions);
-            let bands = own.filter(|partition| {
-                partition.server == Some(server) && partition.span.to > key.span.from
-            });
+            // The label of a key ends where a band passes over it.
+            let bands = partitions
+                .iter()
+                .filter(|(client, span)| *client == key.client && span.to > key.span.from);
             let area = Rect {
-                right: bands.map(|band| frame.x(band.span.from)).fold(area.right, f64::min),
+                right: bands.map(|(_, span)| frame.x(span.from)).fold(area.right, f64::min),
                 ..area
             };
             let owner = Label::in_bar(frame, labels::server_key(key.client), area, color);
