@@ -21,12 +21,18 @@ function miniBrowser() {
 /** Both browsers use the bundled wide font instead of system fonts. */
 const FONTCONFIG_FILE = fileURLToPath(new URL("fonts/wide.conf", import.meta.url));
 
+/** Firefox's sandbox must be told about that font's folder, or every character is drawn as a box. */
+const FONT_FOLDER = fileURLToPath(new URL("node_modules/dejavu-fonts-ttf/", import.meta.url));
+
 const engines = {
   firefox: {
     driver: "geckodriver",
     capabilities: () => ({
       browserName: "firefox",
-      "moz:firefoxOptions": { args: ["-headless"], prefs: { "ui.prefersReducedMotion": 0 } },
+      "moz:firefoxOptions": {
+        args: ["-headless"],
+        prefs: { "ui.prefersReducedMotion": 0, "security.sandbox.content.read_path_whitelist": FONT_FOLDER },
+      },
     }),
   },
   webkit: {
@@ -90,6 +96,10 @@ for (const name of (process.env.ENGINES ?? "firefox,webkit").split(",")) {
       await open();
       await expectText(".cap", "B’s write is lost.");
       assert.ok(await isDrawn());
+      const [narrow, wide] = await page.executeScript(() =>
+        ["i", "m"].map((letter) => document.createElement("canvas").getContext("2d").measureText(letter).width),
+      );
+      assert.ok(narrow < wide, "the font has loaded");
     });
 
     test("plays, pauses, steps by keyboard and skips to the end", async () => {
@@ -176,11 +186,8 @@ for (const name of (process.env.ENGINES ?? "firefox,webkit").split(",")) {
       );
       await page.actions().sendKeys(Key.HOME).perform();
       await page.wait(() => page.executeScript(() => window.scrollY === 0), 5_000, "the page does not scroll back");
-      await page
-        .actions()
-        .move({ origin: await find(".skip") })
-        .click()
-        .perform();
+      // This diagram is tall, so its caption may be below the first screen.
+      await (await find(".skip")).sendKeys(Key.ENTER);
       await expectText(".cap", "A’s write is lost.");
     });
 
