@@ -12,6 +12,7 @@ use super::controllers::playback::Playback;
 use super::controllers::resizer::Resizer;
 use super::controllers::tools::Tools;
 use super::state::drag::DragState;
+use super::state::mode::Mode;
 use super::state::panels::PanelState;
 use super::state::player::PlayerState;
 use super::state::quiz::QuizState;
@@ -30,6 +31,7 @@ pub fn provide(query_string: &str, placement: Placement) {
     let drag = bridge.add(DragState::default());
     let quiz = bridge.add(QuizState::default());
     let run = bridge.add(RunState::new(url));
+    bridge.add(Mode::derive(url, player, quiz, panels));
     bridge.add(TimelineState::new(url, run, player, drag, quiz, panels));
     bridge.add(Playback::from_context());
     bridge.add(Navigator::from_context());
@@ -59,6 +61,10 @@ impl ContextBridge {
 }
 
 pub fn use_url() -> UrlState {
+    expect_context()
+}
+
+pub fn use_mode() -> Memo<Mode> {
     expect_context()
 }
 

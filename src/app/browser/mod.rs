@@ -250,15 +250,19 @@ pub fn is_plain_click(event: &web_sys::MouseEvent) -> bool {
     event.button() == 0 && !event.ctrl_key() && !event.meta_key() && !event.shift_key()
 }
 
+/// Sets an attribute of the root element, or removes it if `value` is `None`.
+pub fn set_root_attribute(name: &str, value: Option<&str>) {
+    if let Some(root) = document().document_element() {
+        let _ = match value {
+            Some(value) => root.set_attribute(name, value),
+            None => root.remove_attribute(name),
+        };
+    }
+}
+
 /// Applies a theme. `Auto` follows the system preference.
 pub fn set_theme(theme: ThemeChoice) {
-    let Some(root) = document().document_element() else {
-        return;
-    };
-    let _ = match theme {
-        ThemeChoice::Auto => root.remove_attribute("data-theme"),
-        ThemeChoice::Light | ThemeChoice::Dark => root.set_attribute("data-theme", theme.keyword()),
-    };
+    set_root_attribute("data-theme", (theme != ThemeChoice::Auto).then(|| theme.keyword()));
     // Tell the canvases to repaint in the new theme.
     if let Ok(event) = web_sys::Event::new("lock-simulator:theme") {
         let _ = window().dispatch_event(&event);

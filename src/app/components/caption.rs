@@ -11,7 +11,7 @@ use super::next_button::NextButton;
 use super::reason::Reason;
 use crate::app::browser;
 use crate::app::context::{
-    use_navigator, use_playback, use_player, use_quiz, use_run, use_timeline, use_url,
+    use_mode, use_navigator, use_playback, use_player, use_quiz, use_run, use_timeline, use_url,
 };
 use crate::app::state::player::PlayerState;
 use crate::app::state::run::RunState;
@@ -33,14 +33,14 @@ pub fn Caption(
     children: Option<Children>,
 ) -> impl IntoView {
     let (url, run, player) = (use_url(), use_run(), use_player());
-    let (quiz, timeline) = (use_quiz(), use_timeline());
-    let shows_whole_run = move || player.progress().elapsed.is_none();
+    let (quiz, timeline, mode) = (use_quiz(), use_timeline(), use_mode());
+    let shows_whole_run = move || !mode.get().is_in_playback();
     let explanation = move || match (quiz.answered(), takeaway.get()) {
         _ if run.is_pending() => String::new(),
         (Some((question, answer)), None) => feedback(&question.puzzle, answer),
         (Some(_), Some(takeaway)) => takeaway,
         _ if !shows_whole_run() => String::new(),
-        (None, takeaway) if quiz.open_question().is_none() => {
+        (None, takeaway) if !mode.get().is_asking() => {
             let plain = || Some(verdict(run, player)).filter(|verdict| verdict.steps.is_empty());
             takeaway.or_else(|| Some(plain()?.reason())).unwrap_or_default()
         }
@@ -48,13 +48,13 @@ pub fn Caption(
         _ if url.place() == Placement::Embedded => {
             intro_caption(url.run().setup().workload.kind()).into()
         }
-        _ if url.place() == Placement::Page && !url.is_presenting() => {
+        _ if url.place() == Placement::Page && !mode.get().is_presenting() => {
             "To quiz someone else, send them a link to this page.".into()
         }
         _ => String::new(),
     };
     let explained = Memo::new(move |_| {
-        let has_other_text = quiz.question().is_some() || takeaway.get().is_some();
+        let has_other_text = mode.get().is_quiz() || takeaway.get().is_some();
         (!run.is_pending() && !has_other_text)
             .then(|| verdict(run, player))
             .filter(|verdict| !verdict.steps.is_empty())
@@ -105,10 +105,11 @@ fn verdict(run: RunState, player: PlayerState) -> Verdict {
 /// The answer buttons of a quiz question. They stay after the answer, and mark it as right or wrong.
 #[component]
 fn Answers() -> impl IntoView {
-    let (run, player, quiz, navigator) = (use_run(), use_player(), use_quiz(), use_navigator());
+    let (run, quiz) = (use_run(), use_quiz());
+    let (navigator, mode) = (use_navigator(), use_mode());
     let given = move || quiz.answered().map(|(_, answer)| answer);
     let puzzle = Memo::new(move |_| {
-        let is_due = given().is_some() || player.progress().elapsed.is_none();
+        let is_due = given().is_some() || !mode.get().is_in_playback();
         Some(quiz.question().filter(|_| is_due && !run.is_pending())?.puzzle.clone())
     });
     move || {
@@ -136,12 +137,12 @@ fn Answers() -> impl IntoView {
 /// The URL of the run, which is visible only when the page is printed.
 #[component]
 pub fn PrintedUrl() -> impl IntoView {
-    let (url, quiz) = (use_url(), use_quiz());
+    let (url, mode) = (use_url(), use_mode());
     let href = move || {
         url.track();
         browser::url()
     };
-    let is_spoiler = move || quiz.open_question().is_some() || url.is_client_view();
+    let is_spoiler = move || mode.get().hides_outcome();
     view! { <p class="printed" hidden=move || href().is_empty() || is_spoiler()>"This run: " {href}</p> }
 }
 

@@ -7,7 +7,7 @@ use locksim_params::{Key, Keyword, Notice, Params, Query, Value, ValueKind};
 use web_sys::{HtmlInputElement, KeyboardEvent};
 
 use crate::app::browser;
-use crate::app::context::{use_navigator, use_quiz, use_url};
+use crate::app::context::{use_mode, use_navigator, use_url};
 use crate::app::controllers::navigator::Navigator;
 use crate::app::state::url::Change;
 
@@ -51,7 +51,7 @@ pub fn NumberField(
     #[prop(optional)]
     label: Option<&'static str>,
 ) -> impl IntoView {
-    let (url, quiz, navigator) = (use_url(), use_quiz(), use_navigator());
+    let (url, navigator, mode) = (use_url(), use_navigator(), use_mode());
     let value = move || (key.get)(&url.query());
     let text = move || key.kind.display_text(value());
     let (draft, error) = (RwSignal::new(None::<Draft>), RwSignal::new(None));
@@ -117,7 +117,7 @@ pub fn NumberField(
             data-id=label
             aria-label=label
             inputmode=move || if has_keyword && label.is_none() || is_seconds && unit().is_empty() { "text" } else { "decimal" }
-            disabled=move || quiz.open_question().is_some()
+            disabled=move || mode.get().is_asking()
             autocomplete="off"
             size="1"
             maxlength="40"

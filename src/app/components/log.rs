@@ -11,12 +11,13 @@ use locksim_view::text::{
 };
 
 use crate::app::browser;
-use crate::app::context::{use_drag, use_playback, use_player, use_quiz, use_run, use_timeline};
+use crate::app::context::{use_drag, use_mode, use_playback, use_player, use_run, use_timeline};
 
 /// The log, with the state of the run at the playhead and the legend of the diagram.
 #[component]
 pub fn Log() -> impl IntoView {
-    let (run, timeline, drag, quiz) = (use_run(), use_timeline(), use_drag(), use_quiz());
+    let (run, timeline) = (use_run(), use_timeline());
+    let (drag, mode) = (use_drag(), use_mode());
     // Rebuilding the list for every position of a handle would cost frames.
     let scene = Memo::new_with_compare(
         move |previous: Option<&Arc<Scene>>| {
@@ -37,7 +38,7 @@ pub fn Log() -> impl IntoView {
     };
     view! {
         // The log would reveal the answer to a quiz question.
-        <section class="steps" aria-label="Step log" hidden=move || run.is_pending() || quiz.open_question().is_some()>
+        <section class="steps" aria-label="Step log" hidden=move || run.is_pending() || mode.get().is_asking()>
             <header><h2>"Step log"</h2><PlaybackOptions /></header>
             <p class="current-state js">{state}</p>
             {move || view! { <Entries scene=scene.get() now /> }}
@@ -53,7 +54,7 @@ fn Entries(
     /// The time of the playhead, or `None` if the whole run is displayed.
     now: Memo<Option<Time>>,
 ) -> impl IntoView {
-    let (playback, quiz) = (use_playback(), use_quiz());
+    let (playback, mode) = (use_playback(), use_mode());
     let lines = step_log(&scene.run);
     // Client A cannot know the facts of the whole run.
     let facts = if scene.run.is_client_view { Vec::new() } else { facts(&scene.run.trace, &lines) };
@@ -69,7 +70,7 @@ fn Entries(
         .collect();
     let loss = scene.run.last_lost_update().map(|loss| loss.event);
     // The feedback of a quiz takes the place of the numbered steps.
-    let is_quiz = move || quiz.question().is_some();
+    let is_quiz = move || mode.get().is_quiz();
     let entry = move |LogLine { number, at, text, event_index, .. }| {
         let seek = move |_| {
             playback.seek(at);

@@ -4,20 +4,20 @@ use leptos::prelude::*;
 use locksim_check::next_step::ButtonLabel;
 
 use crate::app::browser;
-use crate::app::context::{use_next_step, use_player, use_quiz, use_run, use_url};
+use crate::app::context::{use_mode, use_next_step, use_run, use_url};
 
 /// The next button. It also serves as the skip button, so that the focus is not lost when playback
 /// ends.
 #[component]
 pub fn NextButton() -> impl IntoView {
-    let (url, run, player) = (use_url(), use_run(), use_player());
-    let (quiz, next_step) = (use_quiz(), use_next_step());
+    let (url, run) = (use_url(), use_run());
+    let (next_step, mode) = (use_next_step(), use_mode());
     run.enable_follow_ups(url.offers("next"));
-    let shows_whole_run = Memo::new(move |_| player.progress().elapsed.is_none());
+    let shows_whole_run = Memo::new(move |_| !mode.get().is_in_playback());
     let label = Memo::new(move |_| match run.follow_ups().recent() {
         _ if !shows_whole_run.get() => Some(ButtonLabel::new("Skip to the end", "")),
-        _ if quiz.open_question().is_some() => None,
-        _ if url.is_client_view() => Some(ButtonLabel::new("Show what really happened", "")),
+        _ if mode.get().is_asking() => None,
+        _ if mode.get().is_client_view() => Some(ButtonLabel::new("Show what really happened", "")),
         _ if !url.offers("next") => None,
         Some(follow_up) => {
             next_step.allows(&follow_up.reply.action).then(|| follow_up.reply.button.clone())

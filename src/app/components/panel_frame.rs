@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use crate::app::context::{use_panels, use_tools, use_url};
+use crate::app::context::{use_mode, use_tools};
 use crate::app::controllers::tools::Tool;
 use crate::app::lazy::views::{Chunk, Lazy};
 use crate::app::state::panels::Panel;
@@ -31,12 +31,11 @@ pub fn Panels() -> impl IntoView {
 /// A panel whose code is fetched when it is first opened.
 #[component]
 fn LazyPanel(panel: Panel, chunk: Chunk) -> impl IntoView {
-    let (url, panels, tools) = (use_url(), use_panels(), use_tools());
-    // A panel would reveal an outcome that is still hidden.
-    let is_open = Memo::new(move |_| panels.is_open(panel) && !tools.hides_outcome());
+    let (tools, mode) = (use_tools(), use_mode());
+    let is_open = Memo::new(move |_| mode.get().panel == Some(panel));
     let tool = Tool::Panel(panel);
     view! {
-        <section class="panel" aria-label=tool.name() hidden=move || !is_open.get() || url.is_presenting()>
+        <section class="panel" aria-label=tool.name() hidden=move || !is_open.get() >
             <PanelHeader title=tool.name() on_close=move || tools.switch_off(tool) />
             <Lazy chunk is_wanted=is_open />
         </section>

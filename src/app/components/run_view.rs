@@ -8,7 +8,7 @@ use super::panel_frame::PanelHeader;
 use super::shortcuts;
 use super::timeline::Timeline;
 use super::timeline::keyframes::Keyframes;
-use crate::app::context::{use_drag, use_navigator, use_player, use_quiz, use_tools, use_url};
+use crate::app::context::{use_drag, use_mode, use_navigator, use_player, use_tools, use_url};
 use crate::app::controllers::tools::Tool;
 use crate::app::lazy::views::{Chunk, Lazy};
 use crate::app::{browser, context};
@@ -19,6 +19,12 @@ pub fn init_page(query_string: &str, placement: Placement) {
     context::provide(query_string, placement);
     use_navigator().start();
     shortcuts::listen();
+    let mode = use_mode();
+    Effect::new(move || {
+        for (name, value) in mode.get().attributes() {
+            browser::set_root_attribute(name, value);
+        }
+    });
 }
 
 /// The main view of a run: the failure map, the controls, the timeline and the caption.
@@ -29,10 +35,10 @@ pub fn RunView(
     /// The caption below the timeline.
     children: Children,
 ) -> impl IntoView {
-    let (url, player, quiz) = (use_url(), use_player(), use_quiz());
-    let tools = use_tools();
-    let is_asking = move || quiz.open_question().is_some();
-    let shows_map = Memo::new(move |_| url.query().shows_map());
+    let (url, player) = (use_url(), use_player());
+    let (tools, mode) = (use_tools(), use_mode());
+    let is_asking = move || mode.get().is_asking();
+    let shows_map = Memo::new(move |_| mode.get().shows_map);
     let class = move || {
         let progress = player.progress();
         match (progress.elapsed, progress.has_played) {
@@ -42,7 +48,7 @@ pub fn RunView(
         }
     };
     view! {
-        <div class=class data-quiz-open=is_asking data-client-view=move || url.is_client_view()>
+        <div class=class data-quiz-open=is_asking data-client-view=move || mode.get().is_client_view()>
             <div class="stage" class:with-map=shows_map>
                 <section class="map-slot" aria-label="Failure map" hidden=move || !shows_map.get()>
                     {url.offers("tools").then(|| view! { <PanelHeader title=Tool::Map.name() on_close=move || tools.switch_off(Tool::Map) /> })}
@@ -111,8 +117,9 @@ pub fn Notices() -> impl IntoView {
 /// A warning that appears if the real client library would reject the current settings.
 #[component]
 fn LibraryValidationWarning() -> impl IntoView {
-    let url = use_url();
-    let rule = Memo::new(move |_| validation_error(&url.run()).filter(|_| !url.is_client_view()));
+    let (url, mode) = (use_url(), use_mode());
+    let rule =
+        Memo::new(move |_| validation_error(&url.run()).filter(|_| !mode.get().is_client_view()));
     move || {
         rule.get().map(|rule| view! { <p class="notice" role="alert">{rule} " The simulation uses your values anyway."</p> })
     }

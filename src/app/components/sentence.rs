@@ -15,17 +15,17 @@ use locksim_view::text::{
 };
 
 use super::field::{NumberField, Switch, set_key};
-use crate::app::context::{use_navigator, use_quiz, use_run, use_url};
+use crate::app::context::{use_mode, use_navigator, use_run, use_url};
 use crate::app::state::url::Change;
 
 /// The sentence that describes the run. An embedded figure uses [`ShortSentence`], unless its
 /// author lets users change the service, scenario or storage check.
 #[component]
 pub fn Sentence() -> impl IntoView {
-    let (url, run) = (use_url(), use_run());
+    let (url, run, mode) = (use_url(), use_run(), use_mode());
     let is_full = [&schema::SERVICE, &schema::SCENARIO, &schema::STORAGE];
     let is_full = is_full.iter().any(|key| url.offers(key.name));
-    move || match url.is_client_view() {
+    move || match mode.get().is_client_view() {
         true => EitherOf3::A(view! { <p class="sentence">{move || run.sentence()}</p> }),
         false if is_full => EitherOf3::B(view! {
             <div class="settings">
@@ -44,11 +44,10 @@ const SWITCH_STATES: &[StorageCheckKind] =
 /// The switch for fencing tokens, which replace any other storage check.
 #[component]
 fn FencingSwitch() -> impl IntoView {
-    let (url, quiz, navigator) = (use_url(), use_quiz(), use_navigator());
+    let (url, navigator, mode) = (use_url(), use_navigator(), use_mode());
     let is_on = Signal::derive(move || url.run().params().storage == StorageCheckKind::Fencing);
-    let is_disabled = Signal::derive(move || {
-        quiz.open_question().is_some() || !url.run().setup().profile().has_tokens
-    });
+    let is_disabled =
+        Signal::derive(move || mode.get().is_asking() || !url.run().setup().profile().has_tokens);
     let on_change = Callback::new(move |is_on| {
         let check = if is_on { StorageCheckKind::Fencing } else { StorageCheckKind::Unchecked };
         set_key(navigator, Change::Step, &schema::STORAGE, check.keyword());
@@ -191,7 +190,7 @@ fn InlineSelect(
     label: &'static str,
     options: fn(&Resolved) -> SelectOptions,
 ) -> impl IntoView {
-    let (url, quiz, navigator) = (use_url(), use_quiz(), use_navigator());
+    let (url, navigator, mode) = (use_url(), use_navigator(), use_mode());
     let chosen = move || key.kind.print(url.run().params().get(key)).to_string();
     let choose = move |keyword: String| {
         let choice = match key.name {
@@ -217,7 +216,7 @@ fn InlineSelect(
         return Either::Left(view! { <b>{name}</b> });
     }
     Either::Right(view! {
-        <select disabled=move || quiz.open_question().is_some() data-id=label aria-label=label prop:value=chosen on:change:target=move |event| choose(event.target().value())>
+        <select disabled=move || mode.get().is_asking() data-id=label aria-label=label prop:value=chosen on:change:target=move |event| choose(event.target().value())>
             {move || options().map(option).collect_view()}
         </select>
     })

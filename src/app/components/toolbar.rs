@@ -11,7 +11,7 @@ use super::panel_frame::{PanelHeader, Panels};
 use super::sentence::WorkloadSelect;
 use super::slides::PresentButton;
 use crate::app::browser;
-use crate::app::context::{use_navigator, use_panels, use_player, use_tools, use_url};
+use crate::app::context::{use_mode, use_navigator, use_panels, use_player, use_tools, use_url};
 use crate::app::controllers::tools::Tool;
 use crate::app::lazy::views::{Chunk, Lazy};
 use crate::app::state::panels::Panel;
@@ -29,7 +29,7 @@ const TOOLS: [Tool; 5] = [
 /// The main page's Tools menu and Share button, after the tools that are on.
 #[component]
 pub fn ToolsMenu() -> impl IntoView {
-    let (tools, panels, player) = (use_tools(), use_panels(), use_player());
+    let (panels, player, mode) = (use_panels(), use_player(), use_mode());
     let menu = NodeRef::<leptos::html::Div>::new();
     let close = move || drop(menu.get_untracked().map(|menu| menu.hide_popover()));
     let on_click = move |event: web_sys::MouseEvent| {
@@ -52,7 +52,7 @@ pub fn ToolsMenu() -> impl IntoView {
     view! {
         <div class="toolbar">
             <ActiveTools />
-            <span class="tools" hidden=move || tools.hides_outcome()>
+            <span class="tools" hidden=move || mode.get().hides_outcome()>
                 <button class="txt menu-button" data-id="Tools" popovertarget="tools-menu">"Tools"</button>
                 <div id="tools-menu" popover node_ref=menu on:click=on_click on:change=on_change
                     on:keydown=move |_| uses_keys.set_value(true) on:pointerdown=move |_| uses_keys.set_value(false)>
@@ -71,7 +71,7 @@ pub fn ToolsMenu() -> impl IntoView {
 /// The buttons and panels that the author of a figure offers, if any.
 #[component]
 pub fn FigureToolbar() -> impl IntoView {
-    let (url, tools) = (use_url(), use_tools());
+    let (url, mode) = (use_url(), use_mode());
     let (has_steps, has_tools) = (url.offers("steps"), url.offers("tools"));
     let has_faults = url.offers(schema::FAULTS.name);
     let is_offered = |tool: &Tool| has_tools || has_faults && *tool == Tool::Panel(Panel::Faults);
@@ -82,7 +82,7 @@ pub fn FigureToolbar() -> impl IntoView {
         <div class="toolbar">
             <button class="txt" data-id="Steps" hidden=!has_steps aria-expanded=move || shows_log.get().to_string() on:click=move |_| shows_log.update(|shows| *shows = !*shows)>"Steps"</button>
             {has_tools.then(|| view! { <ActiveTool tool=Tool::ClientView label="Seeing it as A" /> })}
-            <span class="tools" hidden=move || tools.hides_outcome()>
+            <span class="tools" hidden=move || mode.get().hides_outcome()>
                 {buttons.collect_view()}
                 {has_tools.then(|| view! { <ShareDialog /> })}
             </span>
@@ -111,7 +111,8 @@ fn ToolButton(tool: Tool) -> impl IntoView {
 /// The tools that are on, but have no panel with a close button to show it.
 #[component]
 fn ActiveTools() -> impl IntoView {
-    let (url, tools, navigator) = (use_url(), use_tools(), use_navigator());
+    let (url, tools) = (use_url(), use_tools());
+    let (navigator, mode) = (use_navigator(), use_mode());
     let compare = Tool::Panel(Panel::Compare);
     let is_comparing = move || url.query().compared().is_some() && !tools.is_on(compare);
     let workload = Memo::new(move |_| url.run().setup().workload.kind());
@@ -122,7 +123,7 @@ fn ActiveTools() -> impl IntoView {
     view! {
         <ActiveTool tool=Tool::ClientView label="Seeing it as A" />
         <ActiveTool tool=Tool::Quiz label="Quiz" />
-        <span class="tools" hidden=move || tools.hides_outcome()>
+        <span class="tools" hidden=move || mode.get().hides_outcome()>
             {move || is_comparing().then(|| view! { <Chip label="Comparing" on_close=move || tools.switch_off(compare) /> })}
             {move || (workload.get() != WorkloadKind::Update).then(|| view! { <Chip label=workload_name(workload.get()) on_close=reset_workload /> })}
         </span>

@@ -7,8 +7,8 @@ use locksim_view::diagram::Placement;
 use super::navigator::Navigator;
 use super::playback::Playback;
 use crate::app::browser;
+use crate::app::state::mode::Mode;
 use crate::app::state::panels::{Panel, PanelState};
-use crate::app::state::quiz::QuizState;
 use crate::app::state::url::UrlState;
 
 /// A tool that stays on until the user switches it off.
@@ -38,7 +38,7 @@ impl Tool {
 #[derive(Clone, Copy)]
 pub struct Tools {
     url: UrlState,
-    quiz: QuizState,
+    mode: Memo<Mode>,
     panels: PanelState,
     navigator: Navigator,
     playback: Playback,
@@ -49,7 +49,7 @@ impl Tools {
     pub fn from_context() -> Tools {
         Tools {
             url: expect_context(),
-            quiz: expect_context(),
+            mode: expect_context(),
             panels: expect_context(),
             navigator: expect_context(),
             playback: expect_context(),
@@ -57,17 +57,13 @@ impl Tools {
     }
 
     pub fn is_on(self, tool: Tool) -> bool {
+        let mode = self.mode.get();
         match tool {
-            Tool::Panel(panel) => self.panels.is_open(panel),
-            Tool::Map => self.url.query().shows_map(),
-            Tool::ClientView => self.url.is_client_view(),
-            Tool::Quiz => self.quiz.open_question().is_some(),
+            Tool::Panel(panel) => mode.panel == Some(panel),
+            Tool::Map => mode.shows_map,
+            Tool::ClientView => mode.is_client_view(),
+            Tool::Quiz => mode.is_asking(),
         }
-    }
-
-    /// Returns whether the outcome is hidden from the user. Every other tool would reveal it.
-    pub fn hides_outcome(self) -> bool {
-        self.is_on(Tool::ClientView) || self.is_on(Tool::Quiz)
     }
 
     pub fn switch_on(self, tool: Tool) {
@@ -123,9 +119,7 @@ impl Tools {
     /// Closes the open panel or, if there is none, the map. Returns whether either was open.
     pub fn close_topmost(self) -> bool {
         let map = Some(Tool::Map).filter(|&map| self.is_on(map) && self.url.offers("tools"));
-        // An exercise and a figure's comparison use a panel's state without showing its frame.
-        let is_shown = browser::find(".panel:not([hidden]) > header .remove").is_some();
-        let open = self.panels.current().map(Tool::Panel).filter(|_| is_shown);
+        let open = self.mode.get().panel.map(Tool::Panel);
         open.or(map).map(|tool| self.switch_off(tool)).is_some()
     }
 }

@@ -15,7 +15,9 @@ use crate::app::components::caption::Caption;
 use crate::app::components::run_view::{Notices, RunView, init_page};
 use crate::app::components::sentence::Sentence;
 use crate::app::components::toolbar::FigureToolbar;
-use crate::app::context::{use_navigator, use_player, use_quiz, use_run, use_timeline, use_url};
+use crate::app::context::{
+    use_mode, use_navigator, use_player, use_quiz, use_run, use_timeline, use_url,
+};
 use crate::app::lazy::views::{Chunk, Lazy};
 
 /// The URL of the main page, relative to an embedded figure.
@@ -30,11 +32,12 @@ pub fn Figure(
     init_page(&query, Placement::Embedded);
     use_timeline().show_markers();
     let host_query = commands::listen(query);
-    let (url, run, quiz) = (use_url(), use_run(), use_quiz());
+    let (url, run) = (use_url(), use_run());
+    let (quiz, mode) = (use_quiz(), use_mode());
     // Components read `controls` only on creation, so they are recreated when it changes.
     let controls = move || [url.query().view.controls.print()];
     let headline = move || {
-        let is_hidden = quiz.open_question().is_some() || url.is_client_view() || run.is_pending();
+        let is_hidden = mode.get().hides_outcome() || run.is_pending();
         (!is_hidden).then(|| run.scene().run.trace.outcome.class().keyword())
     };
     let answer = move || {
@@ -62,11 +65,11 @@ pub fn Figure(
 /// The sentence, and the other settings that the author offers.
 #[component]
 fn Controls() -> impl IntoView {
-    let (url, quiz) = (use_url(), use_quiz());
+    let (url, mode) = (use_url(), use_mode());
     let is_wanted = Memo::new(move |_| !inline_settings(&url.query()).is_empty());
     view! {
         <Sentence />
-        <div class="inline-settings" hidden=move || url.is_client_view() || quiz.open_question().is_some()>
+        <div class="inline-settings" hidden=move || mode.get().hides_outcome()>
             <Lazy chunk=Chunk::InlineSettings is_wanted />
         </div>
     }

@@ -10,6 +10,7 @@ use locksim_view::diagram::Scene;
 use crate::app::browser;
 use crate::app::controllers::navigator::Navigator;
 use crate::app::controllers::playback::Playback;
+use crate::app::state::mode::Mode;
 use crate::app::state::player::PlayerState;
 use crate::app::state::quiz::QuizState;
 use crate::app::state::run::RunState;
@@ -21,6 +22,7 @@ use crate::app::state::url::UrlState;
 pub struct Lesson {
     position: RwSignal<LessonPosition>,
     url: UrlState,
+    mode: Memo<Mode>,
     run: RunState,
     player: PlayerState,
     quiz: QuizState,
@@ -35,6 +37,7 @@ impl Lesson {
         let lesson = Lesson {
             position: RwSignal::default(),
             url: expect_context(),
+            mode: expect_context(),
             run: expect_context(),
             player: expect_context(),
             quiz: expect_context(),
@@ -76,9 +79,7 @@ impl Lesson {
 
     /// Returns whether the reader has yet to do what the step asks for.
     pub fn is_unfinished(self) -> bool {
-        self.quiz.open_question().is_some()
-            || self.url.is_client_view()
-            || self.activity().is_short_of_goal(&self.run.scene().run)
+        self.mode.get().hides_outcome() || self.activity().is_short_of_goal(&self.run.scene().run)
     }
 
     /// Returns what the current run teaches, after the feedback on the reader's answer, if any.
@@ -145,7 +146,7 @@ impl Lesson {
 
     /// Advances to the next keyframe, then to the conclusion, and then to the next step.
     pub fn next_slide(self) {
-        if self.player.progress().elapsed.is_some() {
+        if self.mode.get().is_in_playback() {
             self.playback.step(1);
         } else if self.is_unfinished() {
             self.conclude();
@@ -157,7 +158,7 @@ impl Lesson {
     /// Goes back by a keyframe, to the start of an experiment, or to the end of the previous step.
     pub fn previous_slide(self) {
         let keyframe = self.timeline.frame().playhead.as_ref().map(|playhead| playhead.keyframe);
-        let is_at_start = self.player.progress().elapsed.is_some() && keyframe == Some(0);
+        let is_at_start = self.mode.get().is_in_playback() && keyframe == Some(0);
         if self.has_keyframe_slides() && !is_at_start {
             self.playback.step(-1);
         } else if matches!(self.activity(), Activity::Experiment { .. }) && !self.is_unfinished() {

@@ -20,7 +20,7 @@ use crate::app::components::map::SingleStrip;
 use crate::app::components::run_view::{Notices, RunView, init_page};
 use crate::app::components::site_frame;
 use crate::app::components::slides::{PresentButton, SlideControls};
-use crate::app::context::{use_navigator, use_url};
+use crate::app::context::{use_mode, use_navigator, use_url};
 use crate::app::state::url::Change;
 
 /// Replaces the content of `root` with the lesson.
@@ -35,9 +35,9 @@ pub fn LessonPage(query: String) -> impl IntoView {
     init_page("", Placement::Lesson);
     site_frame::init();
     Effect::new(article::connect_links);
-    let (url, lesson) = (use_url(), Lesson::start(&query));
+    let (mode, lesson) = (use_mode(), Lesson::start(&query));
     // The map's takeaway is about all runs, so it goes above the map, and the verdict stands alone.
-    let shows_map = move || url.query().shows_map();
+    let shows_map = move || mode.get().shows_map;
     let takeaway =
         Signal::derive(move || if shows_map() { Some(String::new()) } else { lesson.takeaway() });
     let is_summary = move || matches!(lesson.activity(), Activity::Summary);
@@ -52,7 +52,7 @@ pub fn LessonPage(query: String) -> impl IntoView {
             {move || is_summary().then(Summary)}
             <StepNavigation lesson />
         </div>
-        {move || url.is_presenting().then(|| view! {
+        {move || mode.get().is_presenting().then(|| view! {
             <SlideControls forward=move || lesson.next_slide() back=move || lesson.previous_slide() />
         })}
     }

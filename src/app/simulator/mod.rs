@@ -16,7 +16,7 @@ use crate::app::components::sentence::Sentence;
 use crate::app::components::site_frame;
 use crate::app::components::slides::SlideControls;
 use crate::app::components::toolbar::ToolsMenu;
-use crate::app::context::{use_playback, use_run, use_timeline, use_url};
+use crate::app::context::{use_mode, use_playback, use_run, use_timeline, use_url};
 use crate::app::tasks::requests::FollowUpRequest;
 use crate::app::tasks::worker::Response;
 
@@ -41,7 +41,7 @@ pub fn Simulator(
     site_frame::init();
     sections::init();
     use_timeline().show_markers();
-    let (url, playback) = (use_url(), use_playback());
+    let (url, playback, mode) = (use_url(), use_playback(), use_mode());
     let reply = default_follow_up.as_ref().and_then(|json| serde_json::from_str(json).ok());
     let request = FollowUpRequest(Resolved::default());
     // For any other run, it would count as the previous response, and be shown for a moment.
@@ -60,7 +60,7 @@ pub fn Simulator(
             <Panels />
             <Log />
         </div>
-        {move || url.is_presenting().then(|| view! {
+        {move || mode.get().is_presenting().then(|| view! {
             <SlideControls forward=move || playback.step(1) back=move || playback.step(-1) />
         })}
         <PrintedUrl />
@@ -70,10 +70,10 @@ pub fn Simulator(
 /// The links to the four experiments, as tabs.
 #[component]
 fn Experiments() -> impl IntoView {
-    let url = use_url();
+    let (url, mode) = (use_url(), use_mode());
     let link = move |(label, query): (&'static str, &'static str)| {
         let run = *Query::parse(query).0.run().setup();
-        let is_current = move || *url.run().setup() == run && !url.is_client_view();
+        let is_current = move || *url.run().setup() == run && !mode.get().is_client_view();
         view! { <a href=["?", query].concat() data-id=label aria-current=move || is_current().then_some("true")>{label}</a> }
     };
     view! { <nav class="experiments" aria-label="Things to try">{EXPERIMENTS.map(link)}</nav> }

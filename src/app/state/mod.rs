@@ -4,6 +4,7 @@
 //! change several objects belong in `controllers`.
 
 pub mod drag;
+pub mod mode;
 pub mod panels;
 pub mod player;
 pub mod quiz;

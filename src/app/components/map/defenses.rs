@@ -5,7 +5,7 @@ use locksim_model::Duration;
 use locksim_view::diagram::map::Defense;
 use locksim_view::text::map::DEFENSE_DEPENDENCIES;
 
-use crate::app::context::{use_navigator, use_quiz, use_url};
+use crate::app::context::{use_mode, use_navigator, use_url};
 use crate::app::state::url::Change;
 
 /// A toggle for each defense, and the reasons why some are unavailable or switch others.
@@ -35,7 +35,7 @@ pub fn Defenses() -> impl IntoView {
 
 #[component]
 fn DefenseToggle(defense: Defense, baseline: Memo<Duration>) -> impl IntoView {
-    let (url, quiz, navigator) = (use_url(), use_quiz(), use_navigator());
+    let (url, navigator, mode) = (use_url(), use_navigator(), use_mode());
     let toggled = Memo::new(move |_| defense.toggled(&url.run(), baseline.get()).ok());
     let is_unavailable = move || toggled.read().is_none();
     let is_locked = move || toggled.get().is_some_and(|run| !url.allows(&run));
@@ -50,7 +50,7 @@ fn DefenseToggle(defense: Defense, baseline: Memo<Duration>) -> impl IntoView {
             aria-pressed=move || defense.is_on(&url.run(), baseline.get()).to_string()
             aria-disabled=move || is_unavailable().then_some("true")
             aria-describedby=move || is_unavailable().then_some("unavailable-defenses")
-            disabled=move || quiz.open_question().is_some() || is_locked()
+            disabled=move || mode.get().is_asking() || is_locked()
             on:click=toggle
         >
             {move || defense.label(&url.run())}

@@ -18,7 +18,7 @@ use locksim_view::text::map::{
 };
 use strip::{StripSlider, outcome_class};
 
-use crate::app::context::{use_quiz, use_run, use_url};
+use crate::app::context::{use_mode, use_run, use_url};
 use crate::app::tasks::slices::run_in_slices;
 
 /// The number of simulation steps to run before the map is first displayed. That is enough for the
@@ -33,12 +33,11 @@ type VisibleMap = Signal<Option<Arc<FailureMap>>>;
 /// The failure map of the current run.
 #[component]
 pub fn Map() -> impl IntoView {
-    let (url, quiz) = (use_url(), use_quiz());
+    let (url, mode) = (use_url(), use_mode());
     // The component stays mounted while the map is hidden.
-    let base =
-        Memo::new(move |_| url.query().shows_map().then(|| url.run().setup().with_faults([])));
+    let base = Memo::new(move |_| mode.get().shows_map.then(|| url.run().setup().with_faults([])));
     let computed = compute_map(base);
-    let is_asking = Memo::new(move |_| quiz.open_question().is_some());
+    let is_asking = Memo::new(move |_| mode.get().is_asking());
     let map: VisibleMap = Signal::derive(move || computed.get().filter(|_| !is_asking.get()));
     let selection = locate_run(map);
     let line = move |line: CodeLine| {

@@ -4,7 +4,7 @@ use leptos::prelude::*;
 use locksim_view::diagram::{Diagram, Placement, Theme};
 
 use crate::app::browser::canvas::{paint, use_theme};
-use crate::app::context::{use_quiz, use_run, use_timeline, use_url};
+use crate::app::context::{use_mode, use_quiz, use_run, use_timeline, use_url};
 use crate::app::state::quiz::QuizState;
 use crate::app::state::run::RunState;
 
@@ -19,7 +19,7 @@ pub fn Canvas(
     zoom: Signal<f64>,
 ) -> impl IntoView {
     let (url, run) = (use_url(), use_run());
-    let (quiz, timeline) = (use_quiz(), use_timeline());
+    let (quiz, timeline, mode) = (use_quiz(), use_timeline(), use_mode());
     let canvas = NodeRef::<leptos::html::Canvas>::new();
     let theme = use_theme();
     // A printed page shows the whole run in the light theme, without drag handles.
@@ -44,9 +44,7 @@ pub fn Canvas(
             );
         };
         match is_printing.get() {
-            true if quiz.open_question().is_some() => {
-                paint(&timeline.frame().diagram, Theme::Light)
-            }
+            true if mode.get().is_asking() => paint(&timeline.frame().diagram, Theme::Light),
             true => {
                 let width =
                     if url.place() == Placement::Sidebar { timeline.width() } else { PRINT_WIDTH };

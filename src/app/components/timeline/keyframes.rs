@@ -2,16 +2,16 @@
 
 use leptos::prelude::*;
 
-use crate::app::context::{use_player, use_quiz, use_run};
+use crate::app::context::{use_mode, use_player, use_run};
 
 /// The progress bar, which has one button per keyframe. CSS fills the buttons up to the playback
 /// position.
 #[component]
 pub fn Keyframes() -> impl IntoView {
-    let (run, player, quiz) = (use_run(), use_player(), use_quiz());
+    let (run, player, mode) = (use_run(), use_player(), use_mode());
     let style = move || {
         // The keyframes would reveal the answer.
-        if quiz.open_question().is_some() {
+        if mode.get().is_asking() {
             return "visibility: hidden".into();
         }
         let elapsed = player.progress().elapsed;

@@ -11,7 +11,7 @@ use leptos::prelude::*;
 use locksim_view::diagram::{HandleKind, KeyframeKind};
 
 use crate::app::browser;
-use crate::app::context::{use_run, use_timeline, use_url};
+use crate::app::context::{use_mode, use_run, use_timeline, use_url};
 
 /// The layout width of a slide in pixels, before it is scaled to the screen.
 const SLIDE_WIDTH: f64 = 760.0;
@@ -31,17 +31,20 @@ const INLINE_WIDTHS: &[(f64, &str)] = &[(480.0, "sidebar")];
 /// The timeline of the run, with its drag handles.
 #[component]
 pub fn Timeline() -> impl IntoView {
-    let (run, url, timeline) = (use_run(), use_url(), use_timeline());
+    let (run, timeline, mode) = (use_run(), use_timeline(), use_mode());
     let stage = NodeRef::<leptos::html::Div>::new();
     let available = RwSignal::new(untrack(|| timeline.width()));
     browser::track_width(stage, available);
     Effect::new(move || {
-        let width =
-            if url.is_presenting() { available.get().min(SLIDE_WIDTH) } else { available.get() };
+        let width = if mode.get().is_presenting() {
+            available.get().min(SLIDE_WIDTH)
+        } else {
+            available.get()
+        };
         timeline.set_width(width);
     });
     let zoom = Signal::derive(move || {
-        if url.is_presenting() { (available.get() / SLIDE_WIDTH).max(1.0) } else { 1.0 }
+        if mode.get().is_presenting() { (available.get() / SLIDE_WIDTH).max(1.0) } else { 1.0 }
     });
     let style = move || format!("--height: {}", timeline.frame().diagram.height as i32);
     let class = move || match &timeline.frame().playhead {

@@ -12,7 +12,7 @@ use locksim_view::text::format_duration;
 
 use super::Editor;
 use crate::app::browser;
-use crate::app::context::{use_drag, use_panels, use_player, use_timeline, use_url};
+use crate::app::context::{use_drag, use_mode, use_panels, use_timeline, use_url};
 use crate::app::state::drag::DragState;
 use crate::app::state::panels::Panel;
 use crate::app::state::timeline::TimelineState;
@@ -25,12 +25,12 @@ const STEP: Duration = Duration::from_millis(100);
 /// fault.
 #[component]
 pub fn Overlay(editor: Editor, count: Memo<usize>) -> impl IntoView {
-    let (player, panels) = (use_player(), use_panels());
+    let (panels, mode) = (use_panels(), use_mode());
     let Editor { times, .. } = editor;
     // The position and text of the tooltip that describes what a click would add.
     let hint = RwSignal::new(None::<(f64, f64, String)>);
     let is_shown =
-        Memo::new(move |_| panels.is_open(Panel::Faults) && player.progress().elapsed.is_none());
+        Memo::new(move |_| panels.is_open(Panel::Faults) && !mode.get().is_in_playback());
     let lanes = Memo::new(move |_| {
         let clients = times.with(|times| times.run().setup().client_ids().collect::<Vec<_>>());
         let clients = clients.into_iter().map(Node::Client);

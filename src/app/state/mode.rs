@@ -1,0 +1,151 @@
+//! What the page shows. Components read the [`Mode`], and style sheets read the `data-` attributes
+//! that it has on the root element. Nothing infers it from the DOM.
+
+use leptos::prelude::*;
+use locksim_params::schema;
+
+use super::panels::{Panel, PanelState};
+use super::player::PlayerState;
+use super::quiz::QuizState;
+use super::url::UrlState;
+
+/// How much of the run the user may see.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Disclosure {
+    /// The run with its explanation.
+    Outcome,
+    /// The run up to a question that the user has not answered.
+    Question,
+    /// The run with the feedback on the user's answer.
+    Answer,
+    /// Only what client A observes.
+    ClientView,
+}
+
+/// Whether the diagram shows one moment or the whole run.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum PlaybackPhase {
+    NotStarted,
+    /// There is a playhead, which may be paused.
+    InProgress,
+    Ended,
+}
+
+/// What surrounds the run.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum PageLayout {
+    Standard,
+    Slides,
+    Exercise,
+}
+
+/// What is shown, derived from the other state objects.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub struct Mode {
+    pub disclosure: Disclosure,
+    pub playback: PlaybackPhase,
+    pub layout: PageLayout,
+    /// The panel that is visible with its title and close button.
+    pub panel: Option<Panel>,
+    pub shows_map: bool,
+}
+
+impl Mode {
+    /// Returns a memo of the current mode.
+    pub fn derive(
+        url: UrlState,
+        player: PlayerState,
+        quiz: QuizState,
+        panels: PanelState,
+    ) -> Memo<Mode> {
+        Memo::new(move |_| {
+            let (query, progress) = (url.query(), player.progress());
+            let disclosure = match (quiz.question(), quiz.answered()) {
+                _ if url.is_client_view() => Disclosure::ClientView,
+                (None, _) => Disclosure::Outcome,
+                (Some(_), None) => Disclosure::Question,
+                (Some(_), Some(_)) => Disclosure::Answer,
+            };
+            let playback = match progress.elapsed {
+                Some(_) => PlaybackPhase::InProgress,
+                None if progress.has_played => PlaybackPhase::Ended,
+                None => PlaybackPhase::NotStarted,
+            };
+            let layout = match query.view.exercise {
+                1.. => PageLayout::Exercise,
+                0 if url.is_presenting() => PageLayout::Slides,
+                0 => PageLayout::Standard,
+            };
+            let mode =
+                Mode { disclosure, playback, layout, panel: None, shows_map: query.shows_map() };
+            let is_offered = |panel: &Panel| {
+                url.offers("tools") || *panel == Panel::Faults && url.offers(schema::FAULTS.name)
+            };
+            let allows_panel = layout == PageLayout::Standard && !mode.hides_outcome();
+            Mode {
+                panel: panels.current().filter(|panel| allows_panel && is_offered(panel)),
+                ..mode
+            }
+        })
+    }
+
+    /// Returns whether a question awaits its answer, which locks the settings.
+    pub fn is_asking(self) -> bool {
+        self.disclosure == Disclosure::Question
+    }
+
+    /// Returns whether a question or its feedback takes the place of the explanation.
+    pub fn is_quiz(self) -> bool {
+        matches!(self.disclosure, Disclosure::Question | Disclosure::Answer)
+    }
+
+    pub fn is_client_view(self) -> bool {
+        self.disclosure == Disclosure::ClientView
+    }
+
+    /// Returns whether nothing on the page may reveal how the run ends.
+    pub fn hides_outcome(self) -> bool {
+        self.is_asking() || self.is_client_view()
+    }
+
+    pub fn is_in_playback(self) -> bool {
+        self.playback == PlaybackPhase::InProgress
+    }
+
+    pub fn is_presenting(self) -> bool {
+        self.layout == PageLayout::Slides
+    }
+
+    /// Returns the name and value of each attribute of the root element. A default has no
+    /// attribute, so that the static HTML needs none.
+    pub fn attributes(self) -> [(&'static str, Option<&'static str>); 5] {
+        let disclosure = match self.disclosure {
+            Disclosure::Outcome => None,
+            Disclosure::Question => Some("question"),
+            Disclosure::Answer => Some("answer"),
+            Disclosure::ClientView => Some("client-view"),
+        };
+        let playback = match self.playback {
+            PlaybackPhase::NotStarted => None,
+            PlaybackPhase::InProgress => Some("in-progress"),
+            PlaybackPhase::Ended => Some("ended"),
+        };
+        let layout = match self.layout {
+            PageLayout::Standard => None,
+            PageLayout::Slides => Some("slides"),
+            PageLayout::Exercise => Some("exercise"),
+        };
+        let panel = self.panel.map(|panel| match panel {
+            Panel::Compare => "compare",
+            Panel::Faults => "faults",
+            Panel::Options => "options",
+        });
+        [
+            ("data-disclosure", disclosure),
+            ("data-playback", playback),
+            ("data-layout", layout),
+            ("data-panel", panel),
+            ("data-map", self.shows_map.then_some("")),
+        ]
+    }
+}
