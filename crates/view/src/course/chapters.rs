@@ -54,15 +54,15 @@ const BEFORE_CHOICE: &str = "Nothing fails in this run. Your choice will be test
 // The best protection in each of the closing choices.
 const REPORT_WITH_REDIS: Example = Example {
     query_string: "service=redis&workload=cron&scenario=failover&work=3&every=10&starts=0,2",
-    takeaway: "Redis with a lease is enough. It loses the lock in a failover, but a second report harms nobody. This lock is only for efficiency.",
+    takeaway: "This duplicate is acceptable, because a second report harms nobody. Redis with a lease is enough for a lock that is only for efficiency.",
 };
 const BALANCE_WITH_COMPARE_AND_SET: Example = Example {
     query_string: "storage=conditional&pause=4.5&pause-at=write&renew=off&retry-work=on&work=2",
     takeaway: "Compare-and-set keeps both deposits, however long A pauses. Here A’s write arrives first, so B retries.",
 };
-const PAYMENT_WITH_KEY: Example = Example {
+const INVOICE_WITH_KEY: Example = Example {
     query_string: "service=redis&workload=cron&scenario=failover&storage=idempotent&work=3&every=10&starts=0,2",
-    takeaway: "An idempotency key works even though Redis loses the lock in a failover. Both clients send the order, and the bank drops the second.",
+    takeaway: "An idempotency key works even though Redis loses the lock in a failover. Both clients send the email, and the receiver drops the second.",
 };
 
 /// All chapters, in order.
@@ -436,23 +436,23 @@ pub static CHAPTERS: &[Chapter] = &[
             },
             Step {
                 id: "payment",
-                title: "Protect a payment",
-                premise: "A scheduled job emails a payment order to a bank, which pays every order that it accepts. The lock is in Redis. Choose the protection that never pays twice.",
+                title: "Protect an invoice",
+                premise: "A scheduled job emails an invoice, and a customer who gets two pays twice. The lock is in Redis. Choose the protection with which the email never arrives twice.",
                 activity: Activity::Experiment {
                     control: Control::Choice(&[
                         Protection {
                             label: "Longer lease",
                             example: Example {
                                 query_string: "service=redis&workload=cron&scenario=failover&lease=30&work=3&every=10&starts=0,2",
-                                takeaway: "A longer lease does not help if Redis loses the lock in a failover. Both clients send the order, and the bank pays twice.",
+                                takeaway: "A longer lease does not help if Redis loses the lock in a failover. Both clients send the email, so the customer gets two invoices.",
                             },
                         },
-                        Protection { label: "Idempotency key", example: PAYMENT_WITH_KEY },
+                        Protection { label: "Idempotency key", example: INVOICE_WITH_KEY },
                         Protection {
                             label: "Switch to etcd",
                             example: Example {
                                 query_string: LATE_TIMER,
-                                takeaway: "etcd does not record that the order was sent. B’s timer fires after A has released the lock, and the bank pays twice.",
+                                takeaway: "etcd does not record that the email was sent. B’s timer fires after A has released the lock, so the customer gets two invoices.",
                             },
                         },
                     ]),
@@ -460,7 +460,7 @@ pub static CHAPTERS: &[Chapter] = &[
                         query_string: "service=redis&workload=cron&scenario=normal&work=3&every=10&starts=0,2",
                         takeaway: BEFORE_CHOICE,
                     },
-                    goal: PAYMENT_WITH_KEY,
+                    goal: INVOICE_WITH_KEY,
                 },
             },
             Step {
