@@ -1,4 +1,5 @@
 // Starts the app and replays the input that the static HTML received during loading.
+const root = document.documentElement;
 const container = document.getElementById("simulator");
 
 // The app replaces the simulator's controls, but each keeps its `data-id`.
@@ -8,11 +9,18 @@ const queue = [];
 const recording = new AbortController();
 let isTyping = false;
 
+/** Sets the part of the app's mode that the static HTML needs, so that it gives no answer away. */
+export function presetDisclosure(query) {
+  const keys = new URLSearchParams(query);
+  if ((keys.get("quiz") ?? "none") !== "none") root.dataset.disclosure = "question";
+  else if (keys.has("client-view") || keys.has("veil")) root.dataset.disclosure = "client-view";
+  else delete root.dataset.disclosure;
+}
+
 export function showWaiting(query) {
   container.classList.add("waiting");
-  // The prerendered run could reveal a quiz answer or what the client view (alias `veil`) hides.
-  if (["quiz", "client-view", "veil"].some((key) => new URLSearchParams(query).has(key)))
-    container.querySelector(".lk").setAttribute("data-quiz-open", "");
+  presetDisclosure(query);
+  container.querySelector(".strip").removeAttribute("data-tone");
   container.querySelector(".cap").textContent = "Loading your run …";
   for (const text of container.querySelectorAll(".explanation, .reason")) text.textContent = "";
 }
@@ -29,8 +37,8 @@ export function showFailure(error, html) {
   recording.abort();
   container.classList.remove("waiting", "previewed");
   container.innerHTML = html;
-  container.querySelector(".lk")?.toggleAttribute("inert", true);
-  document.documentElement.dataset.failed = "";
+  container.querySelector(".run")?.toggleAttribute("inert", true);
+  root.dataset.failed = "";
 }
 
 /** The key of the prerendered handle that is being dragged, if any. */
@@ -65,7 +73,7 @@ const recorders = {
   },
   change({ target }) {
     isTyping = false;
-    if (target.closest("#simulator :is(.sentence, .fencing)")) showWaiting();
+    if (target.closest("#simulator :is(.sentence, .fencing)")) showWaiting(location.search);
     const { value, checked } = target;
     queue.push(() => {
       const control = successor(target);

@@ -1,17 +1,24 @@
 // Loads and starts the app.
-import { showFailure, showPreview, showWaiting, start } from "./replay.js";
+import { presetDisclosure, showFailure, showPreview, showWaiting, start } from "./replay.js";
 
-const { script, wasm } = /** @type {HTMLElement} */ (document.querySelector("script[data-script]")).dataset;
+const { script, wasm, chunk } = /** @type {HTMLElement} */ (document.querySelector("script[data-script]")).dataset;
 const resolveUrl = (file) => new URL(file, document.baseURI).href;
 
 const query = new URLSearchParams(location.search);
+const hasQuery = location.search.length > 1;
 const theme = query.get("theme");
 if (theme === "light" || theme === "dark") document.documentElement.dataset.theme = theme;
 // Redirect legacy embed URLs to the figure page.
 if (["on", "1", "true"].includes(query.get("embed"))) location.replace(`v1/${location.search}`);
 
 async function load() {
-  const [app, code] = await Promise.all([import(resolveUrl(script)), fetch(resolveUrl(wasm))]);
+  const code = fetch(resolveUrl(wasm));
+  const app = await import(resolveUrl(script));
+  // The preview of a link needs only the core, which therefore gets all the bandwidth first. Only a
+  // release has chunks.
+  const prefetch = () => app.prefetch?.(chunk);
+  if (hasQuery) (await code).clone().arrayBuffer().then(prefetch, prefetch);
+  else prefetch();
   await app.default({ module_or_path: code });
   const components = app.load_components();
   // Yield so that the components are already downloading while the preview is drawn.
@@ -22,5 +29,8 @@ async function load() {
 }
 
 const staticHtml = document.getElementById("simulator").innerHTML;
-if (location.search.length > 1 && document.querySelector("#simulator .lk")) showWaiting(query);
-load().catch((error) => showFailure(error, staticHtml));
+if (hasQuery && document.querySelector("#simulator .run")) showWaiting(query);
+load().catch((error) => {
+  presetDisclosure("");
+  showFailure(error, staticHtml);
+});

@@ -98,7 +98,7 @@ const appPacks = pack([
   ...list(site)
     .filter((file) => /(?<!split_(check|lesson))\.wasm$/.test(file))
     .map(named),
-  ["page.css", Buffer.from(style("page.css"))],
+  ["figure-tools.css", Buffer.from(style("figure-tools.css"))],
   ["worker.js", Buffer.from(await withFetch("assets/worker.js", "assets/package/fetch-in-worker.js"))],
 ]);
 const packs = { ...appPacks, ...pack(prerendered ? list(prerendered).map(named) : []) };
@@ -119,6 +119,7 @@ async function inline(html, entry, saved) {
   return html
     .replace("<meta ", `<meta http-equiv="Content-Security-Policy" content="${policy}"><meta `)
     .replace(/<link rel="stylesheet" href="(.*?)">/g, (_, file) => `<style>${style(file)}</style>`)
+    .replace(/<link rel="(module)?preload".*?>/g, "")
     .replace(/<script .*?<\/script>/, "")
     .replace("</body>", () => `${data}<script>${script}</script></body>`);
 }

@@ -1,7 +1,7 @@
 // Runs a figure in an iframe, in the custom element's frame, or as a standalone file. It accepts
 // commands from the host page and reports its height and events back.
 import { load as loadApp } from "../package/program.js";
-import { firstInteraction, showFailure, showWaiting, start } from "../replay.js";
+import { firstInteraction, presetDisclosure, showFailure, showWaiting, start } from "../replay.js";
 import { loadPrerendered } from "./prerendered.js";
 
 const root = document.documentElement;
@@ -61,8 +61,8 @@ let isRunning = false;
 
 async function load() {
   try {
-    // The panels below a figure use the main page's style sheet.
-    const [styles, mount] = await Promise.all([fetch("../page.css"), loadApp()]);
+    // A prerendered figure has no panels, so their styles come with the app.
+    const [styles, mount] = await Promise.all([fetch("../figure-tools.css"), loadApp()]);
     document.head.append(Object.assign(document.createElement("style"), { textContent: await styles.text() }));
     await start(mount);
     isRunning = true;
@@ -91,6 +91,7 @@ async function show(query) {
   if (isRunning || query !== container.dataset.figure) return;
   if (figure) {
     container.replaceChildren(figure);
+    presetDisclosure(query);
     container.classList.remove("waiting");
   } else {
     showWaiting(query);

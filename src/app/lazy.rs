@@ -16,7 +16,16 @@ type LoadError = std::convert::Infallible;
 
 /// Defines an async function whose code is in a separate chunk. The function fails if the chunk
 /// cannot be fetched, and tries again on the next call.
+///
+/// The splitter makes a module for each set of chunks that share a function. A chunk that is loaded
+/// `with page` claims all of the page's code, so that this stays in one module instead of dozens.
 macro_rules! split {
+    ($name:ident($($argument:ident: $type:ty),*) -> $output:ty, from $file:ident with page: $body:expr) => {
+        split!($name($($argument: $type),*) -> $output, from $file: {
+            std::hint::black_box($crate::app::run_page::mount_page as fn(HtmlElement));
+            $body
+        });
+    };
     ($name:ident($($argument:ident: $type:ty),*) -> $output:ty, from $file:ident: $body:expr) => {
         #[cfg(feature = "split")]
         #[wasm_split_helpers::wasm_split($file, fallible)]

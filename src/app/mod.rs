@@ -33,7 +33,8 @@ use web_sys::js_sys::Function;
 pub(crate) fn prerender_simulator() -> String {
     let default_follow_up =
         Some(tasks::worker::reply_as_json::<tasks::requests::FollowUpRequest>(""));
-    view! { <simulator::Simulator query=String::new() default_follow_up /> }.to_html()
+    let prerendered = simulator::Prerendered { default_follow_up, ..Default::default() };
+    view! { <simulator::Simulator query=String::new() prerendered /> }.to_html()
 }
 
 /// Prerenders the first step of the lesson.

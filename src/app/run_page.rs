@@ -6,16 +6,15 @@ use locksim_view::diagram::Placement;
 use web_sys::HtmlElement;
 
 use super::figure::{Figure, commands};
-use super::simulator::Simulator;
+use super::simulator::{Prerendered, Simulator};
 use crate::app::browser;
 use crate::app::components::run_view::{Notices, init_page};
-use crate::app::context::use_url;
+use crate::app::components::shortcuts;
 use crate::app::lazy::views::{Chunk, Lazy};
 
 /// Replaces the content of `root` with the exercises or the simulator.
 pub fn mount_page(root: HtmlElement) {
-    let default_follow_up =
-        browser::find("[data-follow-up]").and_then(|page| page.get_attribute("data-follow-up"));
+    let prerendered = Prerendered::read();
     let (query, is_course) = take_query(&root);
     if is_course {
         mount_to(root, move || {
@@ -24,7 +23,7 @@ pub fn mount_page(root: HtmlElement) {
         })
         .forget();
     } else {
-        mount_to(root, move || view! { <Simulator query default_follow_up /> }).forget();
+        mount_to(root, move || view! { <Simulator query prerendered /> }).forget();
     }
 }
 
@@ -46,7 +45,7 @@ pub fn mount_figure(root: HtmlElement) {
 /// Empties `root`. Returns its query string, and whether it shows the exercises.
 fn take_query(root: &HtmlElement) -> (String, bool) {
     let query = root.get_attribute("data-figure").unwrap_or_else(browser::query_string);
-    let is_course = browser::find(".course").is_some() || Query::parse(&query).0.view.exercise > 0;
+    let is_course = browser::page_name() == "exercises" || Query::parse(&query).0.view.exercise > 0;
     root.set_text_content(None);
     (query, is_course)
 }
@@ -54,8 +53,9 @@ fn take_query(root: &HtmlElement) -> (String, bool) {
 /// The root component of the exercises, whose content is loaded lazily.
 #[component]
 fn Exercises() -> impl IntoView {
+    shortcuts::listen();
     view! {
-        <div class="course" class:embed=use_url().place() == Placement::Embedded>
+        <div class="course">
             <Notices />
             <Lazy chunk=Chunk::Course is_wanted=Memo::new(|_| true) />
         </div>

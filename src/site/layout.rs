@@ -11,6 +11,13 @@ const NAV_LINKS: [(&str, &str); 5] = [
     ("embedding.html", "Embed"),
 ];
 
+/// The styles of the header, the title and the footer, for the page that cannot load a style sheet.
+const FRAME_STYLES: &str = concat!(
+    include_str!("../../style/base/tokens.css"),
+    include_str!("../../style/base/text.css"),
+    include_str!("../../style/components/site-frame.css")
+);
+
 #[derive(Template)]
 #[template(path = "header.html")]
 pub struct Header {

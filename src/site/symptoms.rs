@@ -1,7 +1,6 @@
 //! The symptoms page, which maps an error message or an observed problem to its cause and fix.
 
 use askama::Template;
-use locksim_analysis::explanation::Tone;
 use locksim_analysis::{Run, explain};
 use locksim_check::adviser::{FindingId, assess, replay_with_settings};
 use locksim_check::query::CheckQuery;

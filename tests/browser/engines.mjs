@@ -125,9 +125,9 @@ for (const name of (process.env.ENGINES ?? "firefox,webkit").split(",")) {
 
     test("opens a chapter by name, and uses its switch", async () => {
       await open("learn.html");
-      await (await find("[data-id=chapters]")).click();
-      await (await find("#chapters a[href='?step=fencing']")).click();
-      await expectText(".chapter h1", "Fencing tokens");
+      await (await find("[data-id=contents]")).click();
+      await (await find("#contents a[href='?step=fencing']")).click();
+      await expectText("#title", "Fencing tokens");
       await (await find(".step-control input")).click();
       await expectText(".cap", "B’s write is safe.");
     });
@@ -139,7 +139,7 @@ for (const name of (process.env.ENGINES ?? "firefox,webkit").split(",")) {
 
     test("enters and leaves the client view", async () => {
       await open();
-      await useTool("See it as A");
+      await useTool("Client view");
       await expectText(".cap", "To A, everything looks fine.");
       await (await find(".chip")).click();
       await expectText(".cap", "B’s write is lost.");
@@ -201,7 +201,7 @@ for (const name of (process.env.ENGINES ?? "firefox,webkit").split(",")) {
     test("opens and closes a comparison", async () => {
       await open("?pause=9");
       await useTool("Compare");
-      await expectText(".cap", "Below: B’s write is safe.");
+      await expectText(".cap", "The runs end differently.");
       await page.actions().sendKeys(Key.ESCAPE).perform();
       await page.wait(async () => !(await page.getCurrentUrl()).includes("compare"), 5_000);
     });
@@ -254,6 +254,22 @@ for (const name of (process.env.ENGINES ?? "firefox,webkit").split(",")) {
       await expectCaption("B’s write is lost.");
       await page.executeScript(() => document.querySelector("lock-simulator").player.seek(1));
       await expectCaption("Client A pauses");
+    });
+
+    test("no page scrolls sideways at 320 px or at 200 % zoom, light or dark", async () => {
+      // A window cannot be that narrow, but a frame can.
+      for (const path of ["./", "learn.html", "exercises.html", "check.html", "embedding.html"])
+        for (const [width, height, theme] of [
+          [320, 640, "dark"],
+          [640, 360, "light"],
+        ]) {
+          const html = `<iframe src="${siteUrl}${path}?theme=${theme}" width="${width}" height="${height}"></iframe>`;
+          await page.get(new URL(`/page?${new URLSearchParams({ html })}`, siteUrl).href);
+          await page.switchTo().frame(0);
+          await find("#simulator:not(.waiting) :is(canvas, textarea)");
+          const overflow = () => document.documentElement.scrollWidth - document.documentElement.clientWidth;
+          assert.equal(await page.executeScript(overflow), 0, `${path} at ${width} px`);
+        }
     });
 
     test("an invalid URL parameter shows a notice, and the others still apply", async () => {

@@ -137,6 +137,43 @@ fn paths_mentioned_in_docs_exist() {
     assert!(missing.is_empty(), "{missing:#?}");
 }
 
+/// Returns the text of the files with one of the extensions under the given paths.
+fn read_all(paths: &[&str], extensions: &[&str]) -> String {
+    let files = paths.iter().flat_map(|path| walk(&root().join(path)));
+    files
+        .filter(|file| extensions.iter().any(|wanted| file.extension() == Some(wanted.as_ref())))
+        .map(|file| fs::read_to_string(file).expect("the file is readable"))
+        .collect()
+}
+
+#[test]
+fn styles_depend_on_no_label_and_take_font_sizes_from_the_scale() {
+    for line in read_all(&["style"], &["css"]).lines() {
+        assert!(!line.contains("aria-label"), "{line}");
+        // The size of the root element, which scales the slides, is the only other one.
+        assert!(
+            !line.contains("font-size") || line.contains("var(--text-") || line.contains("vh"),
+            "{line}"
+        );
+    }
+}
+
+#[test]
+fn every_class_in_a_selector_is_named_in_the_sources() {
+    let sources =
+        read_all(&["src", "assets", "index.html", "crates/view/src"], &["rs", "html", "js"]);
+    let styles = read_all(&["style"], &["css"]);
+    for selector in styles.lines().filter(|line| line.ends_with(['{', ','])) {
+        for rest in selector.split('.').skip(1) {
+            let class: String = rest
+                .chars()
+                .take_while(|letter| letter.is_ascii_lowercase() || *letter == '-')
+                .collect();
+            assert!(class.is_empty() || uses(&sources, &class), "nothing uses .{class}");
+        }
+    }
+}
+
 #[test]
 fn identifier_search_ignores_partial_matches() {
     assert!(uses("let now = Instant::now();", "Instant"));

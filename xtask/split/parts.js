@@ -10,6 +10,13 @@ const bytesAt = cached(async (url) => {
 
 export async function fetchPart(url) {
   const [file, range] = `${url}`.split("#");
-  const bytes = (await bytesAt(file)).slice(...range.split("-"));
-  return new Response(bytes, { headers: { "Content-Type": "application/wasm" } });
+  return new Uint8Array(await bytesAt(file)).subarray(...range.split("-").map(Number));
+}
+
+/** Replaces `instantiateStreaming`, which costs more than compiling one of the many small modules does. */
+export const instantiatePart = async (bytes, imports) => WebAssembly.instantiate(await bytes, imports);
+
+/** Starts to download files. If that fails, the loader tries again and reports the error. */
+export function prefetchFiles(files) {
+  for (const file of files) bytesAt(new URL(file, import.meta.url).href).catch(() => {});
 }

@@ -20,6 +20,7 @@ pub enum Command {
     Serve { port: Option<u16> },
     Build,
     Codegen,
+    Styles,
     Test(SuiteSelection),
     Browser { arguments: Vec<String> },
     Hosts { arguments: Vec<String> },
@@ -36,6 +37,7 @@ impl Invocation {
             Some(("serve", options)) => Command::Serve { port: options.get_one("port").copied() },
             Some(("build", _)) => Command::Build,
             Some(("codegen", _)) => Command::Codegen,
+            Some(("styles", _)) => Command::Styles,
             Some(("test", options)) => Command::Test(SuiteSelection {
                 all: options.get_flag("all"),
                 only: values(options, "only"),
@@ -74,6 +76,7 @@ fn interface() -> clap::Command {
             .arg(port.value_name("PORT").value_parser(value_parser!(u16))),
         command("build", "Build the site into dist/"),
         command("codegen", "Regenerate the generated files and the generated sections of the docs"),
+        command("styles", "Join the style sheets, as a hook of Trunk").hide(true),
         command("test", "Run the native tests and the smoke tests")
             .after_help("A suite that lacks a prerequisite is skipped, or fails with CI=true.")
             .args([

@@ -3,6 +3,7 @@
 use anyhow::Result;
 use xshell::{Shell, cmd};
 
+use crate::site::{PREVIEW_RUSTFLAGS, RUSTFLAGS_VAR};
 use crate::step::{Log, step};
 use crate::tools::{self, WASM_TARGET};
 
@@ -33,7 +34,7 @@ fn lint_rust(sh: &Shell, log: &Log) -> Result<()> {
         log.run(cmd!(
             sh,
             "cargo clippy --locked --bin lock-simulator {wasm...} --features {feature} -- {level}"
-        ))?;
+        ).env(RUSTFLAGS_VAR, PREVIEW_RUSTFLAGS))?;
     }
     log.run(cmd!(sh, "cargo doc --locked {workspace...} --no-deps").env("RUSTDOCFLAGS", level))
 }

@@ -20,6 +20,7 @@ mod site;
 mod site_url;
 mod stamp;
 mod step;
+mod styles;
 mod suites;
 mod tools;
 mod version;
@@ -56,6 +57,7 @@ fn run(command: &Command) -> Result<()> {
         Command::Serve { port } => site::serve(&sh, *port),
         Command::Build => site::build(&sh),
         Command::Codegen => site::codegen(&sh),
+        Command::Styles => styles::write_sheets(&sh),
         Command::Test(selection) => suites::run(&sh, selection),
         Command::Browser { arguments } => browser::run_playwright(&sh, arguments),
         Command::Hosts { arguments } => browser::test_hosts(&sh, arguments),

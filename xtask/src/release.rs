@@ -14,12 +14,11 @@ use crate::step::step;
 use crate::{site_url, tools};
 
 /// The files in `dist/` that the page loads.
-const APP_FILES: [&str; 9] = [
+const APP_FILES: [&str; 8] = [
     "check.css",
-    "colors.css",
-    "figure.css",
     "lesson.css",
-    "page.css",
+    "site.css",
+    "text.css",
     "start.js",
     "worker.js",
     "lock-simulator.js",
@@ -35,7 +34,6 @@ const CONTENT_SECURITY_POLICY: &str = "default-src 'none'; script-src 'self' 'wa
 pub fn finalize(sh: &Shell, url: Option<&str>) -> Result<()> {
     let esbuild = tools::npm_program(sh, "esbuild")?;
     step("Finalizing the release", |_| {
-        // Minifying changes their hashes, so `index.html` links the styles without `integrity`.
         let styles = APP_FILES.into_iter().filter(|name| name.ends_with(".css"));
         for name in styles.chain(["lock-simulator.js", "start.js", "sw.js"]) {
             let file = Path::new("dist").join(name);
@@ -45,7 +43,10 @@ pub fn finalize(sh: &Shell, url: Option<&str>) -> Result<()> {
             );
             sh.write_file(&file, minify.quiet().read()?)?;
         }
-        sh.remove_path("dist/replay.js")?;
+        // These are now part of other files.
+        for name in ["replay.js", "figure.css", "figure-tools.css"] {
+            sh.remove_path(Path::new("dist").join(name))?;
+        }
         let folder = move_to_hashed_dir(sh)?;
         let is_page = |file: &PathBuf| file.extension().is_some_and(|it| it == "html");
         let pages = sh.read_dir("dist")?.into_iter().filter(is_page);
@@ -121,8 +122,8 @@ mod tests {
 
     #[test]
     fn prefixes_only_app_file_names() {
-        let html = "<link href=./page.css><script src=../start.js data-script=./lock-simulator.js></script>";
-        let expected = "<link href=./a/page.css><script src=../a/start.js data-script=./a/lock-simulator.js></script>";
+        let html = "<link href=./site.css><script src=../start.js data-script=./lock-simulator.js></script>";
+        let expected = "<link href=./a/site.css><script src=../a/start.js data-script=./a/lock-simulator.js></script>";
         assert_eq!(prefix_file_names(html, "a"), expected);
         assert_eq!(prefix_file_names("<lock-simulator>", "a"), "<lock-simulator>");
     }

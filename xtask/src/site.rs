@@ -34,8 +34,12 @@ const SITE_SOURCES: [&str; 6] =
 const BUILD_ENV_PREFIXES: [&str; 4] =
     ["CARGO_PROFILE_", "TRUNK_", "NPM_PACKAGE", "GITHUB_REPOSITORY"];
 
-/// The variable that overrides every other source of compiler flags.
-const RUSTFLAGS_VAR: &str = "CARGO_ENCODED_RUSTFLAGS";
+/// The variable that adds compiler flags for the app, but not for the hook that Trunk runs.
+pub const RUSTFLAGS_VAR: &str = "CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUSTFLAGS";
+
+/// Compiler flags for development. Leptos then boxes every view, which compiles much faster than
+/// its nested types, but makes a release larger and slower to start.
+pub const PREVIEW_RUSTFLAGS: &str = "--cfg=erase_components";
 
 /// Compiler flags for a release. They keep the linker’s relocations, which the splitter needs.
 const RELEASE_RUSTFLAGS: &str = "-Clink-args=--emit-relocs";
@@ -82,7 +86,10 @@ fn stamp(sh: &Shell, folder: &str, inputs: &[&str], settings: &str) -> Result<St
 fn build_app_and_figures(sh: &Shell) -> Result<()> {
     let trunk = trunk(sh, "build")?
         .args(["--release", "--locked", "--features", "split"])
-        .env(RUSTFLAGS_VAR, RELEASE_RUSTFLAGS);
+        .env(RUSTFLAGS_VAR, RELEASE_RUSTFLAGS)
+        // Either of these would take precedence.
+        .env_remove("RUSTFLAGS")
+        .env_remove("CARGO_ENCODED_RUSTFLAGS");
     step("Compiling the site and its figures", |log| {
         // Compiling the app uses only one core most of the time, so prerender in parallel.
         thread::scope(|scope| {
@@ -172,11 +179,14 @@ pub fn build_preview(sh: &Shell) -> Result<PathBuf> {
 /// `folder`. Trunk would compile it too, but `trunk serve` would print a line for every crate.
 fn compile_preview<'a>(sh: &'a Shell, command: &str, folder: &str) -> Result<Cmd<'a>> {
     let options = ["--config", serve_config(sh)?, "--release=false", "--dist", folder];
-    let trunk = trunk(sh, command)?.args(options);
+    let trunk = trunk(sh, command)?.args(options).env(RUSTFLAGS_VAR, PREVIEW_RUSTFLAGS);
     // These are the options that Trunk derives from `Trunk.toml` and `index.html`.
     let app = ["--bin", "lock-simulator", "--no-default-features", "--features", "csr"];
     step("Compiling the page", |log| {
-        log.run(cmd!(sh, "cargo build --profile preview --target {WASM_TARGET} {app...}"))
+        log.run(
+            cmd!(sh, "cargo build --profile preview --target {WASM_TARGET} {app...}")
+                .env(RUSTFLAGS_VAR, PREVIEW_RUSTFLAGS),
+        )
     })?;
     Ok(trunk)
 }

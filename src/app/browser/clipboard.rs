@@ -1,27 +1,21 @@
 //! Clipboard access.
 
 use leptos::prelude::*;
-use leptos::task::spawn_local;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::js_sys::Reflect;
 
-/// The message that is shown when the clipboard is unavailable.
-const COPY_DENIED_TEXT: &str =
-    "The browser blocked clipboard access. Select the text and copy it manually.";
-
-/// Copies `text` to the clipboard, and reports the outcome in `status`.
-pub fn copy(text: String, status: RwSignal<String>) {
+/// Copies `text` to the clipboard, and returns whether the browser allowed that.
+pub fn copy(text: &str) -> impl Future<Output = bool> + use<> {
     let navigator = window().navigator();
     // The clipboard API is missing on pages served over plain HTTP.
-    let has_clipboard = Reflect::get(&navigator, &"clipboard".into());
-    if !has_clipboard.is_ok_and(|clipboard| clipboard.is_truthy()) {
-        return status.set(COPY_DENIED_TEXT.into());
+    let has_clipboard =
+        Reflect::get(&navigator, &"clipboard".into()).is_ok_and(|clipboard| clipboard.is_truthy());
+    // Safari requires the write to start within the click.
+    let write = has_clipboard.then(|| JsFuture::from(navigator.clipboard().write_text(text)));
+    async {
+        match write {
+            Some(write) => write.await.is_ok(),
+            None => false,
+        }
     }
-    let copied = JsFuture::from(navigator.clipboard().write_text(&text));
-    spawn_local(async move {
-        status.set(match copied.await {
-            Ok(_) => "Copied.".into(),
-            Err(_) => COPY_DENIED_TEXT.into(),
-        });
-    });
 }

@@ -132,9 +132,30 @@ pub fn focus_in_place(selector: &str) {
     }
 }
 
-/// Returns whether `upper` ends above the start of `lower`, rather than standing beside it.
-pub fn is_above(upper: &Element, lower: &Element) -> bool {
-    upper.get_bounding_client_rect().bottom() <= lower.get_bounding_client_rect().top()
+/// Returns a signal that becomes true once the browser has painted a frame. It is true from the
+/// start unless `should_wait` is.
+pub fn after_next_paint(should_wait: bool) -> RwSignal<bool> {
+    let is_painted = RwSignal::new(!should_wait);
+    if should_wait {
+        request_animation_frame(move || {
+            set_timeout(move || is_painted.set(true), std::time::Duration::ZERO)
+        });
+    }
+    is_painted
+}
+
+/// Returns whether an element starts below the viewport.
+pub fn is_below_viewport(element: &Element) -> bool {
+    Some(element.get_bounding_client_rect().top())
+        > window().inner_height().ok().and_then(|height| height.as_f64())
+}
+
+/// Returns the name of the page, which its static HTML declares in `data-page`.
+pub fn page_name() -> String {
+    document()
+        .document_element()
+        .and_then(|root| root.get_attribute("data-page"))
+        .unwrap_or_default()
 }
 
 /// Calls `open` instead of following a link that matches `selector`, with the link and its query

@@ -46,7 +46,7 @@ pub fn Fields(check: CheckState) -> impl IntoView {
     };
     view! {
         <fieldset>
-            <legend>"My lock"</legend>
+            <legend>{move || if check.has_input.get() { "My lock" } else { "Or enter its settings by hand" }}</legend>
             <Field check input=FormField::Lock />
             <Show when=move || check.has_input.get()>
                 {group(|it| it.lock)}
@@ -97,9 +97,7 @@ pub fn OfferButton(check: CheckState, input: FormField) -> impl IntoView {
             // The button disappears, so the focus needs a new place.
             browser::focus(&format!("#field-{}", key.name));
         };
-        Some(
-            view! { <button type="button" class="txt line offer" on:click=accept>{label}</button> },
-        )
+        Some(view! { <button type="button" class="txt offer" on:click=accept>{label}</button> })
     }
 }
 

@@ -173,7 +173,7 @@ pub fn CheckPage() -> impl IntoView {
             </section>
             <form on:submit=|event| event.prevent_default()>
                 <Fields check />
-                {move || headline().map(|text| view! { <button type="button" class="sticky-headline txt line" on:click=|_| scroll_to_report()>{text} " ↑"</button> })}
+                {move || headline().map(|text| view! { <button type="button" class="sticky-headline txt" on:click=|_| scroll_to_report()>{text} " ↑"</button> })}
             </form>
         </div>
     }
@@ -210,7 +210,7 @@ fn LatestReport<V: IntoView + 'static>(
 fn ReportPlaceholder(check: CheckState) -> impl IntoView {
     let has_error = move || !check.field_errors.read().is_empty();
     view! {
-        <h2>{move || if has_error() { "A value is invalid." } else { "Paste your lock, or choose its library." }}</h2>
+        <h2>{move || if has_error() { "A value is invalid." } else { "How the check works" }}</h2>
         <p class="lead">
             {move || match has_error() {
                 true => "The message at the field shows what is allowed. Your other values are unchanged.",

@@ -18,7 +18,7 @@ use super::figures::{Figures, Plots};
 use super::requests::ReportRequest;
 use super::{CheckState, focus_field, scroll_to_report};
 use crate::app::browser;
-use crate::app::browser::clipboard::copy;
+use crate::app::components::copy_button::CopyButton;
 use crate::app::tasks::worker::Response;
 
 /// The list of possible causes of the user's symptom. Once the report is ready, each cause shows
@@ -61,7 +61,7 @@ pub fn Answer(check: CheckState, response: Arc<Response<ReportRequest>>) -> impl
         .collect();
     let scope = (!report.rows.is_empty()).then_some(" Only timing was checked.");
     view! {
-        <h2 class:failing=error.is_some()>{headline}</h2>
+        <h2 class="cap" data-tone=error.is_some().then_some("failure")>{headline}</h2>
         {error.map(|error| view! { <p>{error.explanation}</p> })}
         <p>{sentences.join(" ")} {scope}</p>
         {report.unchecked.into_iter().map(|entry| view! { <UncheckedItem check query entry /> }).collect_view()}
@@ -120,7 +120,7 @@ pub fn Details(check: CheckState, response: Arc<Response<ReportRequest>>) -> imp
 fn UncheckedItem(check: CheckState, query: CheckQuery, entry: Unchecked) -> impl IntoView {
     let buttons = entry.key.and_then(|key| CheckForm::of(&query).find(&key)).map(|input| {
         view! {
-            <button class="txt line" on:click=move |_| focus_field(input.key())>"Enter “" {input.label(&query)} "”"</button>
+            <button class="txt" on:click=move |_| focus_field(input.key())>"Enter “" {input.label(&query)} "”"</button>
             " " <OfferButton check input />
         }
     });
@@ -186,7 +186,7 @@ fn CheckLink(check: CheckState, query: String, text: &'static str) -> impl IntoV
 /// lines.
 #[component]
 fn Snippet(code: CodeSnippet) -> impl IntoView {
-    let (status, copied) = (RwSignal::new(String::new()), code.new.join("\n"));
+    let copied = code.new.join("\n");
     let lines = match code.old.is_empty() {
         true => Either::Left(copied.clone()),
         false => Either::Right((
@@ -197,8 +197,8 @@ fn Snippet(code: CodeSnippet) -> impl IntoView {
     view! {
         <div class="snippet">
             <div>
-                <span>{code.label} " " <b role="status">{status}</b></span>
-                <button class="txt line" on:click=move |_| copy(copied.clone(), status)>"Copy"</button>
+                <span>{code.label}</span>
+                <CopyButton label="Copy" text=Signal::stored(copied) />
             </div>
             <pre class="code" tabindex="0">{lines}</pre>
         </div>

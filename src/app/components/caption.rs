@@ -64,7 +64,7 @@ pub fn Caption(
             <PlayButton />
             <div class="caption-text" aria-live="polite">
                 <p class="cap">{move || caption_text(run, player, timeline)}</p>
-                <p class="explanation" class:feedback=move || quiz.answered().is_some()>{explanation}</p>
+                <p class="explanation">{explanation}</p>
             </div>
             <Reason verdict=explained />
             <div class="actions"><Answers /><NextButton /></div>
@@ -125,7 +125,7 @@ fn Answers() -> impl IntoView {
                 }
             };
             view! {
-                <button data-id=answer.keyword(subject) data-mark=mark aria-disabled=move || given().map(|_| "true") on:click=on_click>
+                <button class="btn" data-id=answer.keyword(subject) data-mark=mark aria-disabled=move || given().map(|_| "true") on:click=on_click>
                     {answer_label(answer, subject)}
                 </button>
             }

@@ -6,8 +6,7 @@ use leptos::prelude::*;
 use locksim_model::Time;
 use locksim_view::diagram::Scene;
 use locksim_view::text::{
-    LogLine, facts, format_duration, format_instant, line_of_event, nowrap_duration, status_at,
-    step_log,
+    LogLine, format_duration, format_instant, line_of_event, nowrap_duration, status_at, step_log,
 };
 
 use crate::app::browser;
@@ -34,20 +33,20 @@ pub fn Log() -> impl IntoView {
                 status_at(&run.scene().run, now)
             )
         }
-        Some(_) | None => "Select a step to jump to it.".into(),
+        Some(_) | None => "Select a row to see that moment in the diagram.".into(),
     };
     view! {
         // The log would reveal the answer to a quiz question.
-        <section class="steps" aria-label="Step log" hidden=move || run.is_pending() || mode.get().is_asking()>
-            <header><h2>"Step log"</h2><PlaybackOptions /></header>
-            <p class="current-state js">{state}</p>
+        <section class="step-log" aria-label="Step log" hidden=move || run.is_pending() || mode.get().is_asking()>
+            <header class="panel-header"><h2>"Step log"</h2><PlaybackOptions /></header>
+            <p class="current-state small js">{state}</p>
             {move || view! { <Entries scene=scene.get() now /> }}
             <div inner_html=include_str!("../../../assets/legend.html")></div>
         </section>
     }
 }
 
-/// The log entries of a run, followed by a summary of its most important facts.
+/// The log entries of a run.
 #[component]
 fn Entries(
     scene: Arc<Scene>,
@@ -56,9 +55,6 @@ fn Entries(
 ) -> impl IntoView {
     let (playback, mode) = (use_playback(), use_mode());
     let lines = step_log(&scene.run);
-    // Client A cannot know the facts of the whole run.
-    let facts = if scene.run.is_client_view { Vec::new() } else { facts(&scene.run.trace, &lines) };
-    let facts = facts.into_iter().map(|fact| view! { <li>{fact}</li> }).collect_view();
     let times: Vec<Time> = lines.iter().map(|line| line.at).collect();
     // The time of the last step before the playhead.
     let current = Memo::new(move |_| {
@@ -96,7 +92,6 @@ fn Entries(
     };
     view! {
         <ol class="log">{lines.into_iter().map(entry).collect_view()}</ol>
-        <ul class="facts">{facts}</ul>
     }
 }
 
@@ -117,7 +112,7 @@ fn PlaybackOptions() -> impl IntoView {
         player.set_speed(chosen.map_or(1.0, |(factor, _)| *factor));
     };
     view! {
-        <p class="playback-options js">
+        <p class="row small js">
             <label>
                 "Speed "
                 <select data-id="speed" on:change:target=move |event| choose(event.target().value())>

@@ -1,17 +1,19 @@
 //! The components that display a run, on any page.
 
 pub mod caption;
+pub mod copy_button;
 pub mod field;
 pub mod inline_figure;
 pub mod log;
 pub mod map;
 mod next_button;
+pub mod page_title;
 pub mod panel_frame;
 pub mod panels;
 pub mod reason;
 pub mod run_view;
 pub mod sentence;
-mod shortcuts;
+pub mod shortcuts;
 pub mod site_frame;
 pub mod slides;
 pub mod timeline;

@@ -36,7 +36,7 @@ pub fn NextButton() -> impl IntoView {
     view! {
         <button
             data-id="next"
-            class=move || if shows_whole_run.get() { "next-btn" } else { "next-btn skip" }
+            class=move || if shows_whole_run.get() { "btn primary next-btn" } else { "txt skip" }
             hidden=move || label.read().is_none()
             on:click=move |_| next_step.advance()
         >

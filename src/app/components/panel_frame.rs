@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use crate::app::context::{use_mode, use_tools};
+use crate::app::context::{use_mode, use_tools, use_url};
 use crate::app::controllers::tools::Tool;
 use crate::app::lazy::views::{Chunk, Lazy};
 use crate::app::state::panels::Panel;
@@ -11,9 +11,9 @@ use crate::app::state::panels::Panel;
 #[component]
 pub fn PanelHeader(title: &'static str, #[prop(into)] on_close: Callback<()>) -> impl IntoView {
     view! {
-        <header>
+        <header class="panel-header">
             <h2 tabindex="-1">{title}</h2>
-            <button class="remove" aria-label="Close" title="Close (Escape)" on:click=move |_| on_close.run(())>"×"</button>
+            <button class="icon-btn" aria-label="Close" title="Close (Escape)" on:click=move |_| on_close.run(())>"×"</button>
         </header>
     }
 }
@@ -38,6 +38,19 @@ fn LazyPanel(panel: Panel, chunk: Chunk) -> impl IntoView {
         <section class="panel" aria-label=tool.name() hidden=move || !is_open.get() >
             <PanelHeader title=tool.name() on_close=move || tools.switch_off(tool) />
             <Lazy chunk is_wanted=is_open />
+        </section>
+    }
+}
+
+/// The failure map. It has a title and a close button only where the user can open it again.
+#[component]
+pub fn MapPanel() -> impl IntoView {
+    let (url, mode, tools) = (use_url(), use_mode(), use_tools());
+    let is_open = Memo::new(move |_| mode.get().shows_map);
+    view! {
+        <section class="map-panel" aria-label=Tool::Map.name() hidden=move || !is_open.get()>
+            {url.offers("tools").then(|| view! { <PanelHeader title=Tool::Map.name() on_close=move || tools.switch_off(Tool::Map) /> })}
+            <Lazy chunk=Chunk::Map is_wanted=is_open />
         </section>
     }
 }

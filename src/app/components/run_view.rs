@@ -4,21 +4,17 @@ use leptos::prelude::*;
 use locksim_view::diagram::Placement;
 use locksim_view::text::library::validation_error;
 
-use super::panel_frame::PanelHeader;
 use super::shortcuts;
 use super::timeline::Timeline;
-use super::timeline::keyframes::Keyframes;
-use crate::app::context::{use_drag, use_mode, use_navigator, use_player, use_tools, use_url};
-use crate::app::controllers::tools::Tool;
-use crate::app::lazy::views::{Chunk, Lazy};
+use crate::app::context::{use_drag, use_mode, use_navigator, use_url};
 use crate::app::{browser, context};
 
-/// Creates the page's state from a query string, and sets up history navigation and keyboard
-/// shortcuts.
+/// Creates the page's state from a query string, and sets up history navigation and the
+/// attributes of the mode.
 pub fn init_page(query_string: &str, placement: Placement) {
     context::provide(query_string, placement);
     use_navigator().start();
-    shortcuts::listen();
+
     let mode = use_mode();
     Effect::new(move || {
         for (name, value) in mode.get().attributes() {
@@ -27,7 +23,7 @@ pub fn init_page(query_string: &str, placement: Placement) {
     });
 }
 
-/// The main view of a run: the failure map, the controls, the timeline and the caption.
+/// The main view of a run: the controls, the timeline and the caption.
 #[component]
 pub fn RunView(
     /// The controls above the timeline.
@@ -35,32 +31,8 @@ pub fn RunView(
     /// The caption below the timeline.
     children: Children,
 ) -> impl IntoView {
-    let (url, player) = (use_url(), use_player());
-    let (tools, mode) = (use_tools(), use_mode());
-    let is_asking = move || mode.get().is_asking();
-    let shows_map = Memo::new(move |_| mode.get().shows_map);
-    let class = move || {
-        let progress = player.progress();
-        match (progress.elapsed, progress.has_played) {
-            (Some(_), _) => "lk playing",
-            (None, true) => "lk played",
-            (None, false) => "lk",
-        }
-    };
-    view! {
-        <div class=class data-quiz-open=is_asking data-client-view=move || mode.get().is_client_view()>
-            <div class="stage" class:with-map=shows_map>
-                <section class="map-slot" aria-label="Failure map" hidden=move || !shows_map.get()>
-                    {url.offers("tools").then(|| view! { <PanelHeader title=Tool::Map.name() on_close=move || tools.switch_off(Tool::Map) /> })}
-                    <Lazy chunk=Chunk::Map is_wanted=shows_map />
-                </section>
-                <div class="run">
-                    <SteadyHeight>{controls}</SteadyHeight>
-                    <Player children />
-                </div>
-            </div>
-        </div>
-    }
+    shortcuts::listen();
+    view! { <div class="run"><SteadyHeight>{controls}</SteadyHeight><Player children /></div> }
 }
 
 /// Content above the timeline. It keeps its height while the user holds a handle, so that a longer
@@ -89,9 +61,8 @@ fn Player(children: Children) -> impl IntoView {
         }
     });
     view! {
-        <div class="player" node_ref=element style=move || format!("--height: {}", height.get())>
+        <div class="player" node_ref=element style=move || format!("--player-height: {}", height.get())>
             <Timeline />
-            <Keyframes />
             {children()}
         </div>
     }

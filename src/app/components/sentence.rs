@@ -25,7 +25,9 @@ pub fn Sentence() -> impl IntoView {
     let (url, run, mode) = (use_url(), use_run(), use_mode());
     let is_full = [&schema::SERVICE, &schema::SCENARIO, &schema::STORAGE];
     let is_full = is_full.iter().any(|key| url.offers(key.name));
-    move || match mode.get().is_client_view() {
+    // Any other change of the mode must not recreate a field that the user is typing in.
+    let is_client_view = Memo::new(move |_| mode.get().is_client_view());
+    move || match is_client_view.get() {
         true => EitherOf3::A(view! { <p class="sentence">{move || run.sentence()}</p> }),
         false if is_full => EitherOf3::B(view! {
             <div class="settings">

@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use locksim_view::diagram::Placement;
 
 use crate::app::browser;
-use crate::app::context::{use_mode, use_playback, use_tools, use_url};
+use crate::app::context::{use_mode, use_panels, use_playback, use_tools, use_url};
 
 /// A CSS selector for the elements that handle keyboard input themselves.
 pub const CONTROLS: &str =
@@ -23,25 +23,26 @@ pub fn listen() {
 fn key_handler() -> impl Fn(web_sys::KeyboardEvent) + Copy {
     let (url, playback) = (use_url(), use_playback());
     let (tools, mode) = (use_tools(), use_mode());
+    let panels = use_panels();
     move |event| {
         let matches = |selector| browser::is_within(&event, selector);
-        let (is_in_control, is_in_player) = (matches(CONTROLS), matches(".play, .progress-bar"));
+        let (is_in_control, is_in_player) = (matches(CONTROLS), matches(".play, .scrubber"));
         let has_ctrl = event.ctrl_key() || event.meta_key();
         let is_figure = url.place() == Placement::Embedded;
         let shows_whole_run = !mode.get().is_in_playback();
         match event.key().to_ascii_lowercase().as_str() {
             // Slides, dialogs and menus have their own keys.
-            _ if mode.get().is_presenting() || browser::find("dialog[open]").is_some() => return,
+            _ if mode.get().is_presenting() || panels.is_sharing() => return,
             "escape" if browser::find(":popover-open").is_some() => return,
             "escape" if untrack(|| tools.close_topmost()) => {}
-            _ if browser::find("[hidden] > .lk").is_some() => return,
+
             "z" if url.place() != Placement::Page || mode.get().is_asking() => return,
             // Text fields have their own undo.
             "z" if has_ctrl && !event.alt_key() && !browser::is_typing() => {
                 browser::undo(event.shift_key())
             }
             _ if has_ctrl || event.alt_key() => return,
-            " " if !is_in_control => playback.toggle(),
+            " " if !is_in_control || matches(".scrubber") => playback.toggle(),
             // There is no next keyframe. Ignore the key press, so that a slide deck that embeds
             // this figure can go to its next slide.
             "arrowright" if is_figure && shows_whole_run => return,

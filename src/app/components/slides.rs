@@ -14,19 +14,22 @@ pub fn PresentButton(
     /// Displays the first slide.
     #[prop(into)]
     on_enter: Callback<()>,
+    /// The `id` of the element that describes the button.
+    #[prop(optional)]
+    described_by: Option<&'static str>,
 ) -> impl IntoView {
     let url = use_url();
     let enter = move |_| {
         url.update_view(|view| view.present = true);
         on_enter.run(());
-        request_animation_frame(|| browser::focus(".slides [aria-label^=Next]"));
+        request_animation_frame(|| browser::focus("[data-id=next-slide]"));
         // If the browser denies full screen, the slides fill the window instead.
         let root = document().document_element();
         if let Some(root) = root.filter(|_| document().fullscreen_enabled()) {
             let _ = root.request_fullscreen();
         }
     };
-    view! { <button class="txt present" data-id="present" on:click=enter>"Present"</button> }
+    view! { <button class="txt" aria-describedby=described_by data-id="present" on:click=enter>"Present"</button> }
 }
 
 /// The buttons and keys that move through the slides. Mount it only while presenting.
@@ -68,9 +71,9 @@ pub fn SlideControls(
     });
     view! {
         <nav class="slides" aria-label="Slides">
-            <button class="txt" aria-label="Previous slide" title="Left arrow, PageUp" on:click=move |_| back.run(())>"←"</button>
-            <button class="txt" aria-label="Next slide" title="Right arrow, PageDown, Space" on:click=move |_| forward.run(())>"→"</button>
-            <button class="txt" aria-label="Stop presenting" title="Escape" on:click=move |_| leave()>"×"</button>
+            <button class="icon-btn" aria-label="Previous slide" title="Left arrow, PageUp" on:click=move |_| back.run(())>"←"</button>
+            <button class="icon-btn" data-id="next-slide" aria-label="Next slide" title="Right arrow, PageDown, Space" on:click=move |_| forward.run(())>"→"</button>
+            <button class="icon-btn" aria-label="Stop presenting" title="Escape" on:click=move |_| leave()>"×"</button>
         </nav>
     }
 }

@@ -58,8 +58,7 @@ impl Playback {
         });
     }
 
-    /// Scrolls the timeline and its caption into view, for example after the failure map has
-    /// appeared above them. Only the main page scrolls by itself.
+    /// Scrolls the timeline and its caption into view. Only the main page scrolls by itself.
     pub fn reveal(self) {
         if self.run.scene_untracked().placement == Placement::Page {
             request_animation_frame(|| {
@@ -101,11 +100,8 @@ impl Playback {
             let count = (0..story.keyframes.len())
                 .take_while(|&it| story.keyframe_shown_ms(it) < end)
                 .count();
-            let current = self
-                .player
-                .progress_untracked()
-                .elapsed
-                .map(|it| story.keyframe_progress(it) as usize);
+            let current =
+                self.player.progress_untracked().elapsed.map(|elapsed| story.keyframe_at(elapsed));
             let target = current.unwrap_or(count).saturating_add_signed(keyframes);
             if target < count {
                 self.player.seek(story.keyframe_shown_ms(target));

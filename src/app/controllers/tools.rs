@@ -1,7 +1,7 @@
 //! Switches the tools of the Tools menu on and off, and moves the focus to match.
 
 use leptos::prelude::*;
-use locksim_params::{Quiz, QuizSubject};
+use locksim_params::{Quiz, QuizSubject, ResolvedQuery};
 use locksim_view::diagram::Placement;
 
 use super::navigator::Navigator;
@@ -28,8 +28,20 @@ impl Tool {
             Tool::Panel(Panel::Faults) => "Faults",
             Tool::Panel(Panel::Compare) => "Compare",
             Tool::Map => "Failure map",
-            Tool::ClientView => "See it as A",
-            Tool::Quiz => "Guess first",
+            Tool::ClientView => "Client view",
+            Tool::Quiz => "Quiz",
+        }
+    }
+
+    /// Returns the line that says what the tool does.
+    pub fn description(self) -> &'static str {
+        match self {
+            Tool::Panel(Panel::Options) => "Change storage, clients and network",
+            Tool::Panel(Panel::Faults) => "Add pauses, crashes and partitions",
+            Tool::Panel(Panel::Compare) => "Put a second run below this one",
+            Tool::Map => "See which pauses lose data",
+            Tool::ClientView => "See only what client A knows",
+            Tool::Quiz => "Predict how the run ends",
         }
     }
 }
@@ -56,6 +68,11 @@ impl Tools {
         }
     }
 
+    /// Returns whether the tool works for the current workload.
+    pub fn is_available(self, tool: Tool) -> bool {
+        tool != Tool::Map || ResolvedQuery::from(self.url.run()).can_show_map()
+    }
+
     pub fn is_on(self, tool: Tool) -> bool {
         let mode = self.mode.get();
         match tool {
@@ -66,40 +83,40 @@ impl Tools {
         }
     }
 
+    /// Switches a tool on. That ends a question or the client view, which any tool would give away.
     pub fn switch_on(self, tool: Tool) {
+        let has_panel = matches!(tool, Tool::Panel(_) | Tool::Map);
+        if has_panel && self.mode.get_untracked().hides_outcome() {
+            self.navigator.edit_view(|view| (view.quiz, view.client_view) = (None, false));
+        }
         let target = match tool {
             Tool::Panel(panel) => {
                 self.panels.open(panel);
                 ".panel:not([hidden]) > header h2"
             }
             Tool::Map => {
+                self.panels.close_all();
                 self.url.update_view(|view| view.map = true);
-                ".map-slot > header h2"
+                ".map-panel > header h2"
             }
             Tool::ClientView | Tool::Quiz => {
                 self.panels.close_all();
-                self.navigator.edit_view(|view| match tool {
-                    Tool::Quiz => view.quiz = Some(Quiz { subject: QuizSubject::Stored, at: None }),
-                    _ => view.client_view = true,
+                self.navigator.edit_view(|view| {
+                    view.quiz = (tool == Tool::Quiz)
+                        .then_some(Quiz { subject: QuizSubject::Stored, at: None });
+                    view.client_view = tool == Tool::ClientView;
                 });
                 self.playback.reveal();
                 "#simulator .play"
             }
         };
-        let is_page = self.url.place() == Placement::Page;
+
         request_animation_frame(move || {
             // An embedded figure must not scroll its host page.
             browser::focus_in_place(target);
-            let panel = browser::find(".panel:has(h2:focus)").filter(|_| is_page);
-            let is_below_diagram =
-                |panel| browser::find(".diagram").is_some_and(|it| browser::is_above(&it, panel));
-            match &panel {
-                // A second run needs the room of the page's header.
-                Some(panel) if tool == Tool::Panel(Panel::Compare) || is_below_diagram(panel) => {
-                    panel.scroll_into_view()
-                }
-                _ if is_page => browser::scroll_into_view(target),
-                _ => {}
+            // Only the main page has this element. Its scroll margin leaves room for the diagram.
+            if let Some(side) = browser::find(".side").filter(|_| has_panel) {
+                side.scroll_into_view();
             }
         });
     }

@@ -12,6 +12,7 @@ use serde_json::json;
 use solutions::{SolutionLinks, Solutions, exercise_numbers};
 
 use crate::app::browser;
+use crate::app::components::page_title::PageTitle;
 use crate::app::components::panels::faults::Faults;
 use crate::app::components::panels::options::Settings;
 use crate::app::components::timeline::Timeline;
@@ -93,26 +94,29 @@ fn open_exercise(url: UrlState, navigator: Navigator, solutions: Solutions, numb
         Change::Step,
         answer_query(url, number, solutions.get(number).unwrap_or_default()),
     );
-    request_animation_frame(|| browser::focus("#task"));
+    request_animation_frame(|| browser::focus("#title"));
 }
 
-/// The navigation bar that lists all exercises and marks those that are solved.
+/// The exercise's title, with a list of all exercises that marks those that are solved.
 #[component]
 fn Overview(solutions: Solutions) -> impl IntoView {
     let (url, navigator) = (use_url(), use_navigator());
     let button = move |(number, exercise): (u8, &'static Exercise)| {
         let is_solved = move || solutions.get(number).is_some();
-        let label = move || {
-            format!("{number}. {}{}", exercise.title, if is_solved() { ", solved" } else { "" })
-        };
         let current = move || (url.query().view.exercise == number).then_some("step");
         view! {
-            <button class:solved=is_solved aria-label=label title=label aria-current=current on:click=move |_| open_exercise(url, navigator, solutions, number)>
-                {number}
-            </button>
+            <li class:solved=is_solved>
+                <button class="txt" aria-current=current on:click=move |_| open_exercise(url, navigator, solutions, number)>{exercise.title}</button>
+            </li>
         }
     };
-    view! { <nav aria-label="Exercises">{exercise_numbers().zip(EXERCISES).map(button).collect_view()}</nav> }
+    let number = move || url.query().view.exercise;
+    let title =
+        Signal::derive(move || Exercise::by_number(number()).map_or("", |exercise| exercise.title));
+    let position = Signal::derive(move || format!("Exercise {} of {}", number(), EXERCISES.len()));
+    view! {
+        <PageTitle title position contents_name="Exercises">{exercise_numbers().zip(EXERCISES).map(button).collect_view()}</PageTitle>
+    }
 }
 
 /// One exercise, with its task, controls, timeline and result.
@@ -130,12 +134,12 @@ fn Task(
     let follows_rules = RwSignal::new(false);
     Effect::new(move || follows_rules.set(exercise.rule_violation(&url.run()).is_none()));
     view! {
-        <h2 id="task" tabindex="-1">{format!("{number}. {}", exercise.title)}</h2>
+        {(url.place() != Placement::Page).then(|| view! { <h2 id="title">{format!("{number}. {}", exercise.title)}</h2> })}
         <p class="task">{exercise.task}</p>
         <Show when=move || follows_rules.get()><Controls exercise /></Show>
         <Timeline />
         <ResultStrip grader>
-            <button class="next-btn" hidden=move || !(has_next && grader.is_solved()) on:click=move |_| open_exercise(url, navigator, solutions, number + 1)>
+            <button class="btn primary next-btn" hidden=move || !(has_next && grader.is_solved()) on:click=move |_| open_exercise(url, navigator, solutions, number + 1)>
                 "Next exercise"
             </button>
         </ResultStrip>
@@ -182,7 +186,7 @@ fn Help(number: u8, exercise: &'static Exercise) -> impl IntoView {
         <p class="row">
             <button class="btn" on:click=move |_| shown.update(|shown| *shown = (*shown + 1) % (count + 1))>{label}</button>
             <button class="btn" hidden=!matches!(exercise.goal, Goal::Break(_)) on:click=claim>"This is impossible"</button>
-            <button class="txt line" on:click=restart>"Start over"</button>
+            <button class="txt" on:click=restart>"Start over"</button>
         </p>
     }
 }

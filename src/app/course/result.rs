@@ -121,7 +121,7 @@ pub fn ResultStrip(grader: Grader, children: Children) -> impl IntoView {
                     <progress max="1" prop:value=grader.progress aria-label="Search progress"></progress>
                 </Show>
             </div>
-            {children()}
+            <div class="actions">{children()}</div>
         </div>
     }
 }

@@ -12,6 +12,7 @@ use serde_json::json;
 
 use crate::app::browser;
 use crate::app::components::caption::Caption;
+use crate::app::components::panel_frame::MapPanel;
 use crate::app::components::run_view::{Notices, RunView, init_page};
 use crate::app::components::sentence::Sentence;
 use crate::app::components::toolbar::FigureToolbar;
@@ -50,12 +51,15 @@ pub fn Figure(
     };
     // `assets/v1/figure.js` observes these data attributes and notifies the host page.
     view! {
-        <div class="embed" data-shown=move || url.query().print() data-headline=headline data-answer=answer>
+        <div data-shown=move || url.query().print() data-headline=headline data-answer=answer>
             <For each=controls key=Clone::clone let:_controls>
                 <Notices />
-                <RunView controls=Controls().into_any()>
-                    <Caption><ResetButton host_query /><SimulatorLink /></Caption>
-                </RunView>
+                <div class="stage">
+                    <MapPanel />
+                    <RunView controls=Controls().into_any()>
+                        <Caption><ResetButton host_query /><SimulatorLink /></Caption>
+                    </RunView>
+                </div>
                 <FigureToolbar />
             </For>
         </div>
@@ -85,7 +89,7 @@ fn ResetButton(host_query: ReadSignal<String>) -> impl IntoView {
         browser::focus(".play");
     };
     view! {
-        <button class="txt line reset" hidden=move || url.query().print() == original.get() on:click=reset>"Reset"</button>
+        <button class="txt reset" hidden=move || url.query().print() == original.get() on:click=reset>"Reset"</button>
     }
 }
 

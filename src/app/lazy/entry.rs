@@ -13,9 +13,9 @@ use crate::app::tasks::requests::{FollowUpRequest, VerdictRequest};
 use crate::app::tasks::worker::{Request as _, reply_as_json};
 
 split!(run_page() -> Mount, from page: mount_page);
-split!(figure_page() -> Mount, from figure: mount_figure);
-split!(lesson_page() -> Mount, from lesson: mount_lesson);
-split!(guide_page() -> Mount, from share: |root| replace_content(root, GuideEmbed));
+split!(figure_page() -> Mount, from figure with page: mount_figure);
+split!(lesson_page() -> Mount, from lesson with page: mount_lesson);
+split!(guide_page() -> Mount, from share with page: |root| replace_content(root, GuideEmbed));
 split!(check_page() -> Mount, from check: |root| replace_content(root, CheckPage));
 split!(report(query: &str) -> String, from check: reply_as_json::<ReportRequest>(query));
 split!(plot(query: &str) -> String, from check: reply_as_json::<PlotRequest>(query));
@@ -31,16 +31,12 @@ pub type Mount = fn(HtmlElement);
 ///
 /// Fails if the chunk cannot be fetched.
 pub async fn load_components() -> Result<Mount, LoadError> {
-    if browser::find(".check").is_some() {
-        check_page().await
-    } else if browser::find(".lesson").is_some() {
-        lesson_page().await
-    } else if browser::find(".guide").is_some() {
-        guide_page().await
-    } else if browser::find(".embed").is_some() {
-        figure_page().await
-    } else {
-        run_page().await
+    match browser::page_name().as_str() {
+        "check" => check_page().await,
+        "lesson" => lesson_page().await,
+        "guide" => guide_page().await,
+        "figure" => figure_page().await,
+        _ => run_page().await,
     }
 }
 

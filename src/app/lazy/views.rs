@@ -22,7 +22,7 @@ use crate::app::simulator::service_table::ServiceTable;
 /// Defines a lazily loaded function that mounts a component in a container.
 macro_rules! chunk {
     ($name:ident from $file:ident: $view:expr) => {
-        split!($name(container: HtmlElement, contexts: ContextBridge) -> (), from $file: {
+        split!($name(container: HtmlElement, contexts: ContextBridge) -> (), from $file with page: {
             replace_content(container, move || {
                 contexts.provide();
                 $view
@@ -78,7 +78,7 @@ impl Chunk {
 /// The error message that is shown when a chunk fails to load. Clicking it retries the request.
 #[component]
 fn LoadFailed() -> impl IntoView {
-    view! { <p role="alert">"This section failed to load. " <button class="txt line">"Try again"</button></p> }
+    view! { <p role="alert">"This section failed to load. " <button class="txt">"Try again"</button></p> }
 }
 
 /// Fetches a chunk and mounts it in `container`, unless it is loaded or loading.
@@ -122,5 +122,5 @@ pub fn Lazy(chunk: Chunk, is_wanted: Memo<bool>) -> impl IntoView {
             fetch();
         }
     });
-    view! { <div node_ref=container on:click=move |_| fetch()></div> }
+    view! { <div class="lazy" node_ref=container on:click=move |_| fetch()></div> }
 }

@@ -63,7 +63,7 @@ impl Lesson {
             });
             browser::intercept_links("a[href^='?step=']", move |_, query| {
                 lesson.open(LessonQuery::parse(query).0.position);
-                request_animation_frame(|| browser::focus(".chapter h1"));
+                request_animation_frame(|| browser::focus("#title"));
             });
         });
         lesson

@@ -17,6 +17,8 @@ use crate::app::browser;
 use crate::app::components::caption::Caption;
 use crate::app::components::field::{Switch, set_key};
 use crate::app::components::map::SingleStrip;
+use crate::app::components::page_title::PageTitle;
+use crate::app::components::panel_frame::MapPanel;
 use crate::app::components::run_view::{Notices, RunView, init_page};
 use crate::app::components::site_frame;
 use crate::app::components::slides::{PresentButton, SlideControls};
@@ -41,20 +43,23 @@ pub fn LessonPage(query: String) -> impl IntoView {
     let takeaway =
         Signal::derive(move || if shows_map() { Some(String::new()) } else { lesson.takeaway() });
     let is_summary = move || matches!(lesson.activity(), Activity::Summary);
-    let controls = (move || control(lesson.activity())).into_any();
+    let controls = move || (move || control(lesson.activity())).into_any();
     view! {
         <Notices />
         <div class="lesson">
             <Heading lesson />
             <p class="premise" aria-live="polite">{move || lesson.position().step().premise}</p>
             <p class="puzzle-status" role="status" hidden=move || !shows_map()>{move || shows_map().then(|| lesson.takeaway())}</p>
-            <div class="tools" hidden=is_summary><RunView controls><Caption takeaway /></RunView></div>
+            <div class="stage" hidden=is_summary>
+                <MapPanel />
+                <Show when=move || !is_summary()><RunView controls=controls()><Caption takeaway /></RunView></Show>
+            </div>
             {move || is_summary().then(Summary)}
             <StepNavigation lesson />
         </div>
-        {move || mode.get().is_presenting().then(|| view! {
+        <Show when=move || mode.get().is_presenting()>
             <SlideControls forward=move || lesson.next_slide() back=move || lesson.previous_slide() />
-        })}
+        </Show>
     }
 }
 
@@ -78,15 +83,11 @@ fn Heading(lesson: Lesson) -> impl IntoView {
             </li>
         }
     };
-    let list = NodeRef::<leptos::html::Nav>::new();
+    let title = Signal::derive(move || lesson.position().step().title);
     view! {
-        <div class="chapter">
-            <button data-id="chapters" popovertarget="chapters" title="All chapters">{progress}</button>
-            <h1 tabindex="-1">{move || lesson.position().step().title}</h1>
-        </div>
-        <nav id="chapters" popover aria-label="Chapters" node_ref=list on:click=move |_| drop(list.get().map(|list| list.hide_popover()))>
-            <ol class="contents">{LessonPosition::chapter_starts().map(chapter).collect_view()}</ol>
-        </nav>
+        <PageTitle title position=Signal::derive(progress) contents_name="Chapters">
+            {LessonPosition::chapter_starts().map(chapter).collect_view()}
+        </PageTitle>
     }
 }
 
@@ -135,7 +136,7 @@ fn Choice(protections: &'static [Protection], goal: &'static Example) -> impl In
         let is_chosen = move || example.is_run(&url.run());
         let mark = if goal.is_run(example.query().run()) { "right" } else { "wrong" };
         view! {
-            <button aria-pressed=move || is_chosen().to_string() data-mark=move || is_chosen().then_some(mark) on:click=move |_| navigator.open(*example.query())>
+            <button class="btn" aria-pressed=move || is_chosen().to_string() data-mark=move || is_chosen().then_some(mark) on:click=move |_| navigator.open(*example.query())>
                 {*label}
             </button>
         }
@@ -159,15 +160,16 @@ fn StepNavigation(lesson: Lesson) -> impl IntoView {
         let Some(position) = neighbor(lesson.position()) else { return };
         // The button keeps the focus unless it becomes unavailable or may scroll out of view.
         if neighbor(position).is_none() || window().scroll_y() != Ok(0.0) {
-            browser::focus(".chapter h1");
+            browser::focus("#title");
         }
         lesson.open(position);
         // On a low screen, a longer step pushes the button out of view.
         request_animation_frame(|| {
-            let height = window().inner_height().ok().and_then(|height| height.as_f64());
-            let button = browser::find(".step-navigation :focus");
-            if button.is_some_and(|button| Some(button.get_bounding_client_rect().top()) > height) {
-                browser::focus(".chapter h1");
+            if browser::find(".step-navigation :focus")
+                .as_ref()
+                .is_some_and(browser::is_below_viewport)
+            {
+                browser::focus("#title");
             }
         });
     };
@@ -175,7 +177,7 @@ fn StepNavigation(lesson: Lesson) -> impl IntoView {
     view! {
         <nav class="step-navigation" aria-label="Steps">
             <button class="btn" data-id="back" disabled=move || lesson.position().previous().is_none() on:click=move |_| go(LessonPosition::previous)>"Back"</button>
-            <a data-id="open" href=move || ["./?", &url.query().print()].concat()>"Open in the simulator"</a>
+            <a class="txt" data-id="open" hidden=is_last href=move || ["./?", &url.query().print()].concat()>"Open in the simulator"</a>
             <PresentButton on_enter=move || lesson.rewind_slides() />
             <button class="btn forward" class:primary=is_finished data-id="forward" hidden=is_last on:click=advance>
                 {move || if is_finished() { "Next" } else { "Show me" }}

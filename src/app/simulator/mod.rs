@@ -4,19 +4,23 @@ mod sections;
 pub mod service_table;
 
 use leptos::prelude::*;
+use locksim_model::WorkloadKind;
+use locksim_params::presets::UserChoice;
 use locksim_params::{Query, Resolved};
 use locksim_view::diagram::Placement;
-use locksim_view::text::premise;
+use locksim_view::text::{premise, workload_note};
 
+use crate::app::browser;
 use crate::app::components::caption::{Caption, PrintedUrl};
 use crate::app::components::log::Log;
-use crate::app::components::panel_frame::Panels;
+use crate::app::components::panel_frame::{MapPanel, Panels};
 use crate::app::components::run_view::{Notices, RunView, init_page};
 use crate::app::components::sentence::Sentence;
 use crate::app::components::site_frame;
 use crate::app::components::slides::SlideControls;
 use crate::app::components::toolbar::ToolsMenu;
-use crate::app::context::{use_mode, use_playback, use_run, use_timeline, use_url};
+use crate::app::context::{use_mode, use_navigator, use_playback, use_run, use_timeline, use_url};
+use crate::app::state::url::Change;
 use crate::app::tasks::requests::FollowUpRequest;
 use crate::app::tasks::worker::Response;
 
@@ -28,41 +32,73 @@ const EXPERIMENTS: [(&str, &str); 4] = [
     ("Redlock’s clock jump", "service=redlock&scenario=clock-jump"),
 ];
 
+/// What the simulator takes over from the static HTML that it replaces.
+#[derive(Default)]
+pub struct Prerendered {
+    /// The follow-up of the default run as JSON, so that the first page needs no worker.
+    pub default_follow_up: Option<String>,
+    /// The width of the diagram in pixels, so that it is laid out only once.
+    pub diagram_width: Option<f64>,
+    /// Whether the log is out of view, so that it can be built after the controls.
+    pub can_defer_log: bool,
+}
+
+impl Prerendered {
+    /// Reads the static HTML, which must still be in the document.
+    pub fn read() -> Prerendered {
+        Prerendered {
+            default_follow_up: browser::find("[data-follow-up]")
+                .and_then(|page| page.get_attribute("data-follow-up")),
+            diagram_width: browser::timeline_container()
+                .map(|diagram| diagram.client_width().into())
+                .filter(|width| *width > 0.0),
+            can_defer_log: browser::find(".step-log")
+                .as_ref()
+                .is_some_and(browser::is_below_viewport),
+        }
+    }
+}
+
 /// The full simulator, which displays the run of a query.
 #[component]
 pub fn Simulator(
     /// The query string, without the leading `?`.
     query: String,
-    /// The follow-up of the default run, as JSON. It is computed during prerendering, so that the
-    /// first page needs no worker.
-    default_follow_up: Option<String>,
+    prerendered: Prerendered,
 ) -> impl IntoView {
     init_page(&query, Placement::Page);
     site_frame::init();
     sections::init();
-    use_timeline().show_markers();
+    let Prerendered { default_follow_up, diagram_width, can_defer_log } = prerendered;
+    let timeline = use_timeline();
+    timeline.show_markers();
+    if let Some(width) = diagram_width {
+        timeline.set_width(width);
+    }
+    let has_log = browser::after_next_paint(can_defer_log);
     let (url, playback, mode) = (use_url(), use_playback(), use_mode());
     let reply = default_follow_up.as_ref().and_then(|json| serde_json::from_str(json).ok());
     let request = FollowUpRequest(Resolved::default());
     // For any other run, it would count as the previous response, and be shown for a moment.
     let reply = reply.filter(|_| untrack(|| url.run()) == request.0);
     use_run().follow_ups().preload(reply.map(|reply| Response { request, reply }.into()));
+    let height = move || format!("--height: {}", timeline.frame().diagram.height as i32);
+    let controls = view! { <Notices /> <Sentence /> <WorkloadNote /> }.into_any();
     view! {
         <div class="masthead">
-            <p class="intro">{move || premise(url.run().setup())}</p>
+            <h1>"A lock can be gone while its holder still uses it"</h1>
+            <p class="intro lead">{move || premise(url.run().setup())}</p> " "
             <a class="start" data-id="lesson" href="learn.html">"Start the lesson"</a>
+        </div>
+        <div class="workbench" style=height data-follow-up=default_follow_up>
             <Experiments />
-            <ToolsMenu />
+            <RunView controls><Caption /></RunView>
+            <div class="side"><ToolsMenu /><div class="panels"><Panels /><MapPanel /></div></div>
+            <div class="log-slot">{move || has_log.get().then(Log)}</div>
         </div>
-        <Notices />
-        <div class="workbench" data-follow-up=default_follow_up>
-            <RunView controls=Sentence().into_any()><Caption /></RunView>
-            <Panels />
-            <Log />
-        </div>
-        {move || mode.get().is_presenting().then(|| view! {
+        <Show when=move || mode.get().is_presenting()>
             <SlideControls forward=move || playback.step(1) back=move || playback.step(-1) />
-        })}
+        </Show>
         <PrintedUrl />
     }
 }
@@ -77,4 +113,20 @@ fn Experiments() -> impl IntoView {
         view! { <a href=["?", query].concat() data-id=label aria-current=move || is_current().then_some("true")>{label}</a> }
     };
     view! { <nav class="experiments" aria-label="Things to try">{EXPERIMENTS.map(link)}</nav> }
+}
+
+/// The line that names a workload other than the default, with the way back.
+#[component]
+fn WorkloadNote() -> impl IntoView {
+    let (url, mode, navigator) = (use_url(), use_mode(), use_navigator());
+    let reset = move |_| {
+        navigator.pick(Change::Step, UserChoice::Workload(WorkloadKind::Update));
+        browser::focus("[data-id=Scenario]");
+    };
+    move || {
+        let note = workload_note(url.run().params()).filter(|_| !mode.get().hides_outcome())?;
+        Some(
+            view! { <p class="workload-note small">{note} " " <button class="txt" on:click=reset>"Back to a single update"</button></p> },
+        )
+    }
 }

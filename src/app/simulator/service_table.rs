@@ -78,7 +78,7 @@ fn Grid(params: Params, check: TableCheck, shown: RwSignal<Option<Position>>) ->
     let mut cell = |position: Position| {
         let run = run_at(position);
         if run.params().lease != column_params(&params, position.service).lease {
-            return view! { <td><span class="none">"needs a lease"</span></td> }.into_any();
+            return view! { <td><span class="none" role="img" aria-label="needs a lease" title="needs a lease"><span>"needs a lease"</span></span></td> }.into_any();
         }
         let note = Assumption::of_scenario(&run).map(|assumption| {
             if !assumptions.contains(&assumption) {

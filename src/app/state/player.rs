@@ -118,8 +118,7 @@ impl PlayerState {
         self.progress.update(|it| (it.is_playing, it.has_played) = (true, true));
         let until = until.min(scene.story().duration_ms);
         if browser::prefers_reduced_motion() {
-            let first =
-                scene.story().keyframes.iter().rposition(|it| it.start_ms() <= from).unwrap_or(0);
+            let first = scene.story().keyframe_at(from);
             self.step_keyframes(scene, first, until, self.generation());
         } else {
             self.animate(until, browser::now(), self.generation());

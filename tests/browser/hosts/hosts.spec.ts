@@ -129,7 +129,7 @@ async function playAll(page: Page, host: Host) {
     const content = frame.contentFrame();
     await expect(content.locator(".cap")).toHaveText(caption);
     await content.getByRole("button", { name: "Play", exact: true }).click();
-    await expect(content.locator(".playing .cap")).toContainText("Client A acquires the lock");
+    await expect(content.locator("[data-playback=in-progress] .cap")).toContainText("Client A acquires the lock");
     await content.getByRole("button", { name: "Pause", exact: true }).click();
     // The slide deck must still advance while the figure has focus.
     if (host.name === "reveal.js") await page.keyboard.press("PageDown");

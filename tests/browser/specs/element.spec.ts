@@ -87,7 +87,7 @@ test("an attribute overrides the same key in the query attribute, and a boolean 
   );
   const figure = new Figure(page);
   await figure.waitUntilReady();
-  await expect(figure.content.locator(".embed")).toHaveAttribute(
+  await expect(figure.content.locator("[data-shown]")).toHaveAttribute(
     "data-shown",
     "service=zookeeper&fence-reads=on&pause=3",
   );
@@ -100,7 +100,7 @@ test("the legacy attributes obey and mark give the same run as abort and fence-r
   for (const id of ["#legacy", "#current"]) {
     const figure = new Figure(page, id);
     await figure.waitUntilReady();
-    await expect(figure.content.locator(".embed"), id).toHaveAttribute(
+    await expect(figure.content.locator("[data-shown]"), id).toHaveAttribute(
       "data-shown",
       "storage=fencing&fence-reads=on&abort=on",
     );

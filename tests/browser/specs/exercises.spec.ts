@@ -47,7 +47,7 @@ async function byTouch(control: Locator, [role, , value]: Action) {
   if (role === "combobox") await control.selectOption({ label: value });
   if (role === "textbox") {
     await control.fill(value!);
-    await control.page().locator("#task").tap();
+    await control.page().locator("#title").tap();
   }
 }
 
@@ -71,7 +71,7 @@ async function solveAll(page: Page, perform: typeof byTouch) {
   for (const [index, actions] of SOLUTIONS.entries()) {
     if (index > 0) {
       await act(["button", "Next exercise"]);
-      await expect(page.locator("#task")).toBeFocused();
+      await expect(page.locator("#title")).toBeFocused();
     }
     await slowExpect(caption(page)).toContainText("Not yet.");
     await expect(page.locator(".notice:visible")).toHaveCount(0);

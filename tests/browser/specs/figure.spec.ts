@@ -180,7 +180,7 @@ test("the next button is opt-in, and neither starts over nor changes a locked ke
 test("a figure can include the simulator's steps and tools", async ({ page }) => {
   const errors = collectErrors(page);
   await page.goto("v1/?controls=pause,steps,tools");
-  await page.getByRole("button", { name: "Steps" }).click();
+  await page.getByRole("button", { name: "Step log" }).click();
   await expect(page.locator(".log li").first()).toBeVisible();
   await page.getByRole("button", { name: "Share" }).click();
   await expect(page.getByRole("textbox", { name: "Link to this run" })).toBeVisible();
@@ -279,7 +279,7 @@ test("Escape leaves the comparison of a figure's author alone", async ({ page })
 
 test("a figure's speed and repeat controls keep their values while its log is closed", async ({ page }) => {
   await page.goto("v1/?controls=steps");
-  const steps = page.getByRole("button", { name: "Steps" });
+  const steps = page.getByRole("button", { name: "Step log" });
   await steps.click();
   await page.getByLabel("Speed").selectOption({ label: "4×" });
   await page.getByLabel("Repeat").check();

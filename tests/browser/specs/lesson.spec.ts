@@ -43,7 +43,8 @@ async function followInstruction(page: Page, check: () => Promise<void>) {
       await check();
     }
   else if (await answers.count()) await answers.first().press("Enter");
-  while (await page.locator(".lk.playing").count()) await page.locator("#simulator .play").press("ArrowRight");
+  while (await page.locator("[data-playback=in-progress]").count())
+    await page.locator("#simulator .play").press("ArrowRight");
   await expect(next(page), "the instruction reaches the step's goal").toHaveClass(/primary/);
 }
 
@@ -52,7 +53,7 @@ async function walk(page: Page, check: () => Promise<void>) {
   test.setTimeout(180_000);
   const errors = collectErrors(page);
   async function visit(progress: string) {
-    await expect(page.locator(".chapter button")).toHaveText(progress);
+    await expect(page.locator(".page-title button")).toHaveText(progress);
     await check();
     await followInstruction(page, check);
     await check();
@@ -114,7 +115,7 @@ test("the URL names the step through the list of chapters, a reload and Back", {
   await page.getByRole("link", { name: "Start the lesson" }).click();
   await expect(diagram(page)).toBeVisible();
   await page.getByRole("button", { name: "1 of 22" }).click();
-  const chapters = page.locator("#chapters a");
+  const chapters = page.locator("#contents a");
   await expect(page.getByRole("navigation", { name: "Contents" }).getByRole("link")).toHaveText(
     await chapters.allTextContents(),
   );
@@ -151,13 +152,13 @@ test("Show me does every step that the reader skips, and the last step leads on"
   await openLesson(page);
   const withoutTask = [];
   for (let step = 1; step < 22; step++) {
-    await expect(page.locator(".chapter button")).toHaveText(`${step} of 22`);
+    await expect(page.locator(".page-title button")).toHaveText(`${step} of 22`);
     if (await showMe(page).isVisible()) {
       const before = await takeaway(page).textContent();
       await showMe(page).press("Enter");
       await expect(next(page)).toBeFocused();
       await expect(takeaway(page)).not.toHaveText(before!);
-      await expect(page.locator(".chapter button")).toHaveText(`${step} of 22`);
+      await expect(page.locator(".page-title button")).toHaveText(`${step} of 22`);
     } else withoutTask.push(await title(page).textContent());
     await next(page).press("Enter");
   }
@@ -258,14 +259,14 @@ test("on every slide at 1920 x 1080, the diagram or the map fills half the scree
   let slides = 0;
   let hasOpenedMap = false;
   while (true) {
-    await diagram(page).evaluate((canvas: any) => delete canvas.smallest);
+    await diagram(page).evaluateAll((all: any[]) => all.map((canvas) => delete canvas.smallest));
     if (await page.locator(".summary").isVisible()) {
       if (hasOpenedMap) break;
       await page.getByRole("link", { name: "Side chapter: Every pause on one map" }).click();
       hasOpenedMap = true;
     } else await page.keyboard.press("PageDown");
-    if (await page.locator(".map-slot").isVisible()) await expect(page.locator(".map-strip i").first()).toBeVisible();
-    const { area, smallest, height } = await diagram(page).evaluate((canvas: any) => {
+    if (await page.locator(".map-panel").isVisible()) await expect(page.locator(".map-strip i").first()).toBeVisible();
+    const { area, smallest, height } = await diagram(page).evaluateAll(([canvas = {}]: any[]) => {
       const map = document.querySelector(".map")?.getBoundingClientRect() ?? { width: 0, height: 0 };
       const scale = Math.min(canvas.clientWidth / canvas.width, canvas.clientHeight / canvas.height);
       const hasText = (it: Element) =>

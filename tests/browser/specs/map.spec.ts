@@ -140,7 +140,7 @@ test.describe("on a 320 px touch screen", () => {
     expect(await page.evaluate(() => scrollY)).toBe(before);
     await slider.dispatchEvent("click");
     await expect(diagram(page)).toBeInViewport({ ratio: 0.9 });
-    expect(await page.evaluate(() => scrollY)).toBeGreaterThan(before);
+    expect(await page.evaluate(() => scrollY)).toBeLessThan(before);
   });
 });
 

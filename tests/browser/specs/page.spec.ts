@@ -272,7 +272,6 @@ test("the log lists every step, marks those of the explanation, and seeks to a c
   await steps.getByRole("button", { name: /A pauses for 8 s/ }).click();
   await expect(steps.locator("[aria-current=step]")).toContainText("A pauses for 8 s");
   await expect(page.locator(".current-state")).toContainText("Client A holds the lock.");
-  await expect(page.locator(".facts")).toContainText("Lock acquisition");
 });
 
 test("pointing at a step highlights its marker, and pressing it moves the playhead there", async ({ page }) => {
@@ -289,6 +288,34 @@ test("pointing at a step highlights its marker, and pressing it moves the playhe
   for (const key of ["Tab", "Tab", "Tab", "Enter"]) await page.keyboard.press(key);
   await expect(stepLog(page).locator("[aria-current=step]").first()).toContainText("Storage accepts A’s write");
   expect(await axeViolations(page)).toEqual([]);
+});
+
+test("during playback, the time axis moves the playhead, and the arrow keys still step", async ({ page }) => {
+  await open(page, "t=1");
+  const axis = page.getByRole("slider", { name: "Playback position" });
+  await axis.click({ position: { x: (await axis.boundingBox())!.width * 0.6, y: 12 } });
+  await expect(page.locator(".current-state")).toContainText(/^5\.\d+.s: /);
+  await expect(caption(page)).toHaveText("Client B now acquires the lock.");
+  const position = Number(await axis.inputValue());
+  await page.keyboard.press("ArrowLeft");
+  expect(Number(await axis.inputValue())).toBeLessThan(position - 10);
+});
+
+test("the components download beside the core, unless a link's preview is waiting for the core", async ({ page }) => {
+  const chunks: string[] = [];
+  page.on("request", (request) => request.url().includes("split_") && chunks.push(request.url()));
+  await openBeforeApp(page, "?pause=3");
+  await expect(caption(page)).toHaveText("Loading your run …");
+  expect(chunks).toEqual([]);
+  await page.goto("./", { waitUntil: "domcontentloaded" });
+  await expect.poll(() => chunks.length).toBe(2);
+});
+
+test("a field keeps the focus when typing in it stops playback", async ({ page }) => {
+  await open(page, "workload=cron&t=1");
+  await page.getByRole("textbox", { name: "Job interval" }).click();
+  await page.keyboard.type("150", { delay: 50 });
+  await expect(page).toHaveURL(/every=(150|2\.5m)/);
 });
 
 test("playback shows no step before its event", async ({ page }) => {
@@ -400,14 +427,15 @@ test("a run can be compared with another storage check, showing where the runs d
   await open(page);
   const { height } = (await diagram(page).boundingBox())!;
   await useTool(page, "Compare");
-  await expect(caption(page)).toHaveText("Above: B’s write is lost. Below: B’s write is safe.");
+  await expect(diagram(page)).toHaveAccessibleName(/Above: B’s write is lost. Below: B’s write is safe.$/);
+  await expect(caption(page)).toHaveText("The runs end differently.");
   await expect(page.locator(".comparison")).toHaveText("Below: the run with fencing tokens.");
   await expect(page.getByText(/^The runs diverge at 8\.\d+.s\. Above: /)).toBeVisible();
   await expect(page).toHaveURL(/\?compare=storage:fencing$/);
   expect((await diagram(page).boundingBox())!.height).toBeGreaterThan(height);
   expect(await axeViolations(page)).toEqual([]);
   await page.getByRole("button", { name: "Swap runs" }).click();
-  await expect(caption(page)).toHaveText("Above: B’s write is safe. Below: B’s write is lost.");
+  await expect(diagram(page)).toHaveAccessibleName(/Above: B’s write is safe. Below: B’s write is lost.$/);
   await page.getByRole("button", { name: "Close" }).click();
   await expect(page).toHaveURL(/\?storage=fencing$/);
 });
@@ -420,10 +448,10 @@ test("a run can be compared with another service and with the previous run", asy
   await expect(page.locator(".comparison")).toHaveText("Below: the run with Redlock.");
   await page.getByRole("radio", { name: "before my last change" }).check();
   await expect(page.locator(".comparison")).toHaveText("Below: the run before your last change.");
-  await expect(caption(page)).toContainText("Below: B’s write is lost.");
+  await expect(diagram(page)).toHaveAccessibleName(/Below: B’s write is lost.$/);
   const link = page.url();
   await open(page, new URL(link).search.slice(1));
-  await expect(caption(page)).toContainText("Below: B’s write is lost.");
+  await expect(diagram(page)).toHaveAccessibleName(/Below: B’s write is lost.$/);
 });
 
 test("faults are shown as sentences with inline controls", async ({ page }) => {

@@ -164,8 +164,10 @@ for (let session = 0; session < SESSIONS; session += 1) {
     const end = await memory();
     expect(end.JSHeapUsedSize - midway.JSHeapUsedSize, "heap growth in bytes").toBeLessThan(8_000_000);
 
+    // The description of the diagram follows its first frame.
+    const described = page.locator("#simulator:not(.waiting) .diagram canvas:not([aria-label=Timeline])");
     const snapshot = async () => ({
-      run: await page.locator("#simulator:not(.waiting) .diagram canvas").getAttribute("aria-label"),
+      run: await described.getAttribute("aria-label"),
       sentence: await page
         .locator("#simulator .run .sentence :is(select, input)")
         .evaluateAll((all) => all.map((it) => (it as HTMLInputElement).value)),

@@ -39,7 +39,7 @@ test("a standalone figure supports quizzes, playback and editing from disk witho
   await saved.goto(file);
   await expect(saved).toHaveTitle(PAYLOAD);
   await saved.getByRole("button", { name: "A’s data", exact: true }).click();
-  await expect(saved.locator(".playing")).toBeVisible();
+  await expect(saved.locator("[data-playback=in-progress]")).toBeVisible();
   await saved.getByRole("textbox", { name: "Fault duration" }).fill("3");
   await saved.keyboard.press("Enter");
   await expect(saved.locator(".cap")).toHaveText("Nothing is lost.");
@@ -74,7 +74,7 @@ test("the standalone exercises work from disk and in a sandbox", async ({ page, 
     await duration.fill("8");
     await duration.press("Enter");
     await course.getByRole("button", { name: "Next exercise" }).click();
-    await expect(course.locator("#task")).toContainText("2.");
+    await expect(course.locator("#title")).toHaveText("Beat the check");
   };
   await page.goto(pathToFileURL(`${DIST}lock-exercises.html`).href);
   await solve(page);

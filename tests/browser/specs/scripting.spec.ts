@@ -22,7 +22,7 @@ test("changing an attribute keeps the user's edits, and reset discards them", as
   const figure = await show(page, baseURL!);
   const [duration, embed] = [
     figure.content.getByRole("textbox", { name: "Fault duration" }),
-    figure.content.locator(".embed"),
+    figure.content.locator("[data-shown]"),
   ];
   await figure.activate();
   await duration.fill("9");
@@ -32,7 +32,7 @@ test("changing an attribute keeps the user's edits, and reset discards them", as
   await call(figure, "reset");
   await expect(embed).toHaveAttribute("data-shown", "storage=fencing");
   await set(figure, "controls", "steps,tools");
-  for (const name of ["Steps", "Faults", "Share"])
+  for (const name of ["Step log", "Faults", "Share"])
     await figure.content.getByRole("button", { name, exact: true }).click();
   await expect(figure.content.locator(".faults")).toBeVisible();
   await set(figure, "controls", "none");
@@ -48,7 +48,7 @@ test("a figure switches from a run to an exercise, to another exercise, and back
   await figure.activate();
   for (const number of ["1", "5"]) {
     await set(figure, "exercise", number);
-    await expect(figure.content.locator("#task")).toContainText(`${number}.`);
+    await expect(figure.content.locator("#title")).toContainText(`${number}.`);
   }
   await expect(figure.caption).toHaveText("Not yet. B’s write is safe.");
   await figure.element.evaluate((it) => it.removeAttribute("exercise"));
@@ -69,18 +69,16 @@ test("the player plays, pauses, steps and seeks, even right after an attribute c
   await call(figure, "play");
   await call(figure, "play");
   await set(figure, "theme", "dark");
-  await expect(figure.content.locator(".embed[data-shown*=dark] .play")).toHaveAccessibleName("Pause");
+  await expect(figure.content.locator("[data-shown*=dark] .play")).toHaveAccessibleName("Pause");
   await call(figure, "pause");
-  await expect(figure.content.locator(".playing .play")).toHaveAccessibleName("Play");
+  await expect(figure.content.locator("[data-playback=in-progress] .play")).toHaveAccessibleName("Play");
   await expect(call(figure, "seek", -1)).rejects.toThrow("Invalid value for seek(): -1. Expected 0 or more seconds.");
 });
 
 for (const run of ["", 'storage="fencing" clients="3"']) {
   test(`controls=none hides all editing controls in <lock-simulator ${run}>`, async ({ page, baseURL }) => {
     const figure = await show(page, baseURL!, `controls="none" ${run}`);
-    const controls = figure.content.locator(
-      ":is(input, select, button:not(.play, .progress-bar *, .reason *)):visible",
-    );
+    const controls = figure.content.locator(":is(input, select, button:not(.play, .reason *)):visible");
     await expect(controls).toHaveCount(0);
     await figure.activate();
     await page.waitForLoadState("networkidle");
@@ -190,10 +188,11 @@ for (const [run, scope] of [
 
 test("the guide's examples are live and use the site's URL", async ({ page, baseURL }) => {
   await page.goto("embedding.html");
+  await page.getByRole("heading", { name: "Control it from your page" }).click();
   await expect(page.locator("pre").first()).toContainText(`${baseURL}v1/embed.js`);
   await expect(page.locator("#result")).toHaveText("corrupted");
   await page.getByLabel("Fencing", { exact: true }).check();
   await expect(page.locator("#result")).toHaveText("protected");
   await page.getByRole("button", { name: "Play", exact: true }).click();
-  await expect(new Figure(page, "#scripted").content.locator(".playing")).toBeVisible();
+  await expect(new Figure(page, "#scripted").content.locator("[data-playback=in-progress]")).toBeVisible();
 });

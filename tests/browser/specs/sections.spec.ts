@@ -166,8 +166,7 @@ test("every page has the same header and footer on a small phone", { tag: "@layo
       all.map((it) => it.getBoundingClientRect()).map(({ x, y }) => ({ x, y })),
     );
     expect(new Set(boxes.map(({ y }) => y)).size, name).toBe(1);
-    // The 404 page has its own inline styles, because it cannot load a style sheet.
-    if (name !== "404.html") layouts.add(JSON.stringify(boxes));
+    layouts.add(JSON.stringify(boxes));
   }
   expect(layouts.size).toBe(1);
 });

@@ -93,6 +93,28 @@ for (const size of SCREENS) {
     }
   });
 
+  test(`every tool has a description and keeps Tools and Share in view, and all panels open in one place at ${size.width} px`, {
+    tag: "@layout",
+  }, async ({ page }) => {
+    await page.setViewportSize(size);
+    await open(page);
+    const edges = new Set<number>();
+    for (const name of ["Quiz", "Client view", "Options", "Faults", "Failure map", "Compare"]) {
+      await toolsButton(page).click();
+      const item = page.locator("#tools-menu").getByRole("button", { name });
+      await expect(item).toHaveAccessibleDescription(/\w+ \w+/);
+      await item.click();
+      if (name !== "Quiz" && name !== "Client view") {
+        const title = page.getByRole("heading", { name, exact: true });
+        await expect(title).toBeFocused();
+        edges.add((await title.boundingBox())!.x);
+      }
+      for (const button of [toolsButton(page), page.getByRole("button", { name: "Share" })])
+        await expect(button, name).toBeInViewport();
+    }
+    expect(edges.size).toBe(1);
+  });
+
   test(`Share shows the link and the embed code without scrolling at ${size.width} px`, { tag: "@layout" }, async ({
     page,
     context,
@@ -106,7 +128,9 @@ for (const size of SCREENS) {
       ["Copy link", "?service=redlock"],
       ["Copy code", '<lock-simulator service="redlock"'],
     ]) {
-      await dialog.getByRole("button", { name }).click();
+      const button = (await dialog.getByRole("button", { name }).elementHandle())!;
+      await button.click();
+      await expect.poll(() => button.textContent()).toBe("✓ Copied");
       expect(await page.evaluate(() => navigator.clipboard.readText())).toContain(text);
     }
     expect(
@@ -118,19 +142,23 @@ for (const size of SCREENS) {
   });
 }
 
+test("the title and all steps of the first experiment fit into 1280 x 800", { tag: "@layout" }, async ({ page }) => {
+  await page.setViewportSize({ width: 1280, height: 800 });
+  await open(page);
+  for (const part of ["h1", ".intro", ".reason"]) await expectToFit(page.locator(part));
+});
+
 test("a tool that is on without a panel says so, and can be switched off there", async ({ page }) => {
   await page.setViewportSize({ width: 320, height: 640 });
   await open(page);
-  const chooseWorkload = async () => {
-    await toolsButton(page).click();
-    expect(await axeViolations(page)).toEqual([]);
-    await expect(page.locator("#tools-menu")).toBeInViewport({ ratio: 1 });
-    await page.getByLabel("Workload", { exact: true }).selectOption("leader");
-  };
+  await toolsButton(page).click();
+  expect(await axeViolations(page)).toEqual([]);
+  await expect(page.locator("#tools-menu")).toBeInViewport({ ratio: 1 });
+  await page.keyboard.press("Escape");
   for (const switchOn of [
-    () => useTool(page, "See it as A"),
-    () => useTool(page, "Guess first"),
-    chooseWorkload,
+    () => useTool(page, "Client view"),
+    () => useTool(page, "Quiz"),
+
     async () => {
       await useTool(page, "Compare");
       await expect(page).toHaveURL(/compare/);
@@ -221,6 +249,8 @@ test("Embed in the navigation carries the run to the guide's menu of sites", asy
   await open(page);
   await controls(page).fencing.click();
   await page.getByRole("link", { name: "Embed", exact: true }).click();
+  await expect(page.frameLocator("#your-figure iframe").locator(".cap")).toHaveText("B’s write is safe.");
+  await expect(page.locator("#your-figure")).toBeInViewport({ ratio: 0.8 });
   await page.getByRole("combobox", { name: "Embed in" }).selectOption("an iframe");
   await expect(page.getByRole("textbox", { name: "Embed code" })).toHaveValue(/^<iframe src=".*v1\/\?storage=fencing"/);
 });
@@ -251,7 +281,7 @@ test("leaving the client view continues at the pause instead of replaying the ru
 test("a safe run and a failing run look identical in the client view", async ({ page }) => {
   const snapshot = async (query: string) => {
     await open(page, query);
-    await useTool(page, "See it as A");
+    await useTool(page, "Client view");
     await expect(caption(page)).toHaveText("To A, everything looks fine.");
     return {
       text: await page.locator("body").innerText(),
@@ -264,7 +294,7 @@ test("a safe run and a failing run look identical in the client view", async ({ 
   await page.getByRole("button", { name: "Show what really happened" }).click();
   await page.getByRole("button", { name: "Skip to the end" }).click();
   await expect(caption(page)).toHaveText("B’s write is lost.");
-  await expect(page.getByRole("button", { name: "Seeing it as A" })).toBeHidden();
+  await expect(page.getByRole("button", { name: "Client view: switch off" })).toBeHidden();
 });
 
 test("a panel never covers the verdict or Play, however far it is scrolled", { tag: "@layout" }, async ({ page }) => {
@@ -318,7 +348,7 @@ test("the diagram stays in view at the last step", { tag: "@layout" }, async ({ 
 
 test("a quiz hides spoilers, locks the controls and grades the answer", async ({ page }) => {
   await open(page, "work=1");
-  await useTool(page, "Guess first");
+  await useTool(page, "Quiz");
   await expect(page).toHaveURL(/quiz=stored$/);
   await expect(caption(page)).toHaveText("What will be stored?");
   await expect(page.locator(".log")).toBeHidden();
@@ -391,7 +421,7 @@ test("in a short window, each button scrolls its result into view", { tag: "@lay
   await open(page);
   await page.getByRole("button", { name: "Play", exact: true }).first().press("Enter");
   await expect(diagram(page)).toBeInViewport({ ratio: 0.95 });
-  await useTool(page, "Guess first");
+  await useTool(page, "Quiz");
   await expect(caption(page)).toBeInViewport();
 });
 

@@ -8,7 +8,7 @@ import { blockRequests, caption, diagram, useTool } from "../simulator";
 // Size budgets in kB, gzipped. docs/benchmarks.md lists the measured sizes.
 const FIRST_DIAGRAM = 30;
 const LINK = 360;
-const CONTROLS = 665;
+const CONTROLS = 645;
 
 /**
  * Records a page's requests. `size` prints and sums the sizes of the files that match a pattern.

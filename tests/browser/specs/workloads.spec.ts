@@ -121,3 +121,14 @@ test("the headline has a color for each tone, and none in a question or the clie
   }
   expect(colors.size).toBe(4);
 });
+
+test("a service that changes the workload says so, and offers the way back", async ({ page }) => {
+  for (const service of ["Kubernetes", "ShedLock"]) {
+    await open(page);
+    await page.getByRole("combobox", { name: "Lock service" }).selectOption({ label: service });
+    await expect(page.locator(".workload-note")).toContainText(service);
+    await page.getByRole("button", { name: "Back to a single update" }).press("Enter");
+    await expect(page.locator(".intro")).toContainText("reads a file");
+    await expect(scenarios(page)).toBeFocused();
+  }
+});

@@ -59,13 +59,36 @@ fn split(sh: &Shell, esbuild: &Path) -> Result<()> {
     let core = folder.join("lock-simulator_bg.wasm");
     optimize(sh, &[vec![core.clone()], split.split_modules].concat(), &target.join("optimized"))?;
     sh.copy_file(core, "dist")?;
-    join_modules(sh, folder, &group_modules(split.prefetch_map))?;
+    let dependencies: BTreeMap<_, _> = split.prefetch_map.into_iter().collect();
+    let files = group_modules(dependencies.clone());
+    join_modules(sh, folder, &files)?;
 
     // Bundling everything into one script saves the browser a round trip.
     let script = folder.join("lock-simulator.js");
+    sh.write_file(&script, sh.read_file(&script)? + &prefetch_function(&dependencies, &files))?;
     let bundle =
         cmd!(sh, "{esbuild} {script} --bundle --format=esm --log-level=error").quiet().read()?;
     Ok(sh.write_file("dist/lock-simulator.js", bundle)?)
+}
+
+/// Returns the JavaScript of `prefetch(chunk)`, which downloads a chunk before the core has started.
+fn prefetch_function(
+    dependencies: &BTreeMap<String, Vec<String>>,
+    files: &BTreeMap<String, Vec<String>>,
+) -> String {
+    let files_with = |needed: &[String]| -> Vec<&String> {
+        files
+            .keys()
+            .filter(|file| files[*file].iter().any(|module| needed.contains(module)))
+            .collect()
+    };
+    let table: BTreeMap<_, _> =
+        dependencies.iter().map(|(chunk, modules)| (chunk, files_with(modules))).collect();
+    format!(
+        "\nimport {{ prefetchFiles }} from './parts.js';\n\
+         export const prefetch = (chunk) => prefetchFiles({}[chunk]);",
+        serde_json::json!(table)
+    )
 }
 
 /// Returns Cargo’s target directory, which users can configure.
@@ -121,7 +144,8 @@ fn join_modules(sh: &Shell, folder: &Path, files: &BTreeMap<String, Vec<String>>
     }
     sh.write_file(folder.join("parts.js"), include_str!("../parts.js"))?;
     sh.copy_file("assets/package/cached.js", folder)?;
-    let import = "import { fetchPart as fetch } from './parts.js';";
+    let loader = loader.replace("WebAssembly.instantiateStreaming", "instantiatePart");
+    let import = "import { fetchPart as fetch, instantiatePart } from './parts.js';";
     Ok(sh.write_file(folder.join("chunks.js"), format!("{import}\n{loader}"))?)
 }
 

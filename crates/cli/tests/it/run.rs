@@ -76,14 +76,14 @@ fn headline_is_single_keyword() {
 }
 
 #[test]
-fn log_lines_are_numbered() {
+fn log_lines_start_with_their_time() {
     let output = stdout_of("run", &["scenario=normal"]);
     let (verdict, log) = output.split_once("\n\n").expect("the verdict comes first");
     assert!(verdict.contains("Nothing is lost."), "{verdict}");
     assert!(log.lines().count() > 10, "{log}");
-    for (index, line) in log.lines().enumerate() {
-        let number = line.split_whitespace().next();
-        assert_eq!(number, Some((index + 1).to_string().as_str()), "{line}");
+    for line in log.lines() {
+        let time = line.trim_start().split_once(" s ").map(|(time, _)| time.parse::<f64>());
+        assert!(matches!(time, Some(Ok(_))), "{line}");
     }
 }
 

@@ -19,7 +19,7 @@ use super::timeline::{
     ComparedRun, Diagram, DrawOptions, Handle, HandleKind, Lanes, Layout, draw, draw_still,
     handles, has_same_client_behavior,
 };
-use crate::text::comparison::both_titles;
+use crate::text::comparison::{both_titles, comparison_title};
 use crate::text::{Verdict, client_view_verdict, verdict};
 
 /// The maximum number of steps that [`quick_verdict`] simulates to explain a run. These simulations
@@ -348,20 +348,22 @@ impl Scene {
         let captions =
             self.story().keyframes.iter().skip(1).map(|keyframe| keyframe.caption.as_str());
         let captions: Vec<&str> = captions.collect();
-        format!("Timeline. {} {}", captions.join(" "), self.title())
+        let outcome = match &self.compared {
+            Some(other) => both_titles(&self.verdict, &other.verdict),
+            None => self.title(),
+        };
+        format!("Timeline. {} {outcome}", captions.join(" "))
     }
 
-    /// Returns the tone of [`Scene::title`]. A comparison has one only if both runs share it.
+    /// Returns the tone of [`Scene::title`]. That of a comparison is neutral.
     pub fn tone(&self) -> Option<Tone> {
-        self.verdict.tone.filter(|tone| {
-            self.compared.as_ref().is_none_or(|other| other.verdict.tone == Some(*tone))
-        })
+        self.verdict.tone.filter(|_| self.compared.is_none())
     }
 
-    /// Returns the title of the verdict or, in a comparison, those of both runs.
+    /// Returns the title of the verdict or, in a comparison, whether the outcomes differ.
     pub fn title(&self) -> String {
         match &self.compared {
-            Some(other) => both_titles(&self.verdict, &other.verdict),
+            Some(other) => comparison_title(&self.verdict, &other.verdict).into(),
             None => self.verdict.title.clone(),
         }
     }

@@ -62,6 +62,11 @@ pub fn both_titles(upper: &Verdict, lower: &Verdict) -> String {
     format!("{above}: {} {below}: {}", upper.title, lower.title)
 }
 
+/// Returns the caption below two runs, whose own headlines are in the diagram.
+pub fn comparison_title(upper: &Verdict, lower: &Verdict) -> &'static str {
+    if upper.title == lower.title { "The runs end alike." } else { "The runs end differently." }
+}
+
 /// Describes when two runs diverge and what happens next in each.
 pub fn describe_divergence(difference: Difference, runs: [&Run; 2]) -> String {
     let mut description =

@@ -1,4 +1,4 @@
-//! The step log, which lists the notable events of a run as numbered sentences.
+//! The step log, which lists the notable events of a run with their times.
 
 use locksim_analysis::annotation::{AnnotatedEvent, Omission, OmissionKind, omissions};
 use locksim_analysis::{Run, annotate};
@@ -11,7 +11,8 @@ use super::names::{actor_name, format_instant};
 /// One entry in the step log.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct LogLine {
-    /// The step number, starting at 1.
+    /// The position in the log, starting at 1. It is not displayed, because only the steps of the
+    /// explanation have numbers.
     pub number: u32,
     /// The time of the event.
     pub at: Time,
@@ -65,10 +66,7 @@ pub fn step_log(run: &Run) -> Vec<LogLine> {
 }
 
 /// Returns the lines that describe the event at `index` or an earlier one.
-pub(super) fn lines_up_to(
-    lines: &[LogLine],
-    index: usize,
-) -> impl DoubleEndedIterator<Item = &LogLine> {
+fn lines_up_to(lines: &[LogLine], index: usize) -> impl DoubleEndedIterator<Item = &LogLine> {
     lines.iter().filter(move |line| line.event_index.is_some_and(|event| event <= index))
 }
 
@@ -83,7 +81,7 @@ pub fn line_of_event<'a>(run: &Run, lines: &'a [LogLine], index: usize) -> Optio
     same.and_then(first_of_event).or(earlier().next_back())
 }
 
-/// Formats the step log as plain text, with one line per step.
+/// Formats the step log as plain text, with one line per entry.
 pub fn log_text(run: &Run) -> String {
     let lines = step_log(run);
     let time_width = lines.iter().map(|line| format_instant(line.at).len()).fold(11, usize::max);
@@ -92,7 +90,7 @@ pub fn log_text(run: &Run) -> String {
     let line = |line: &LogLine| {
         let actor = actor(line);
         let at = format_instant(line.at);
-        format!("{:>3}  {at:>time_width$}  {actor:<actor_width$}  {}\n", line.number, line.text)
+        format!("{at:>time_width$}  {actor:<actor_width$}  {}\n", line.text)
     };
     lines.iter().map(line).collect()
 }

@@ -8,7 +8,6 @@ pub mod assumption;
 pub mod comparison;
 pub mod editor;
 mod events;
-mod facts;
 mod faults;
 pub mod labels;
 pub mod library;
@@ -31,14 +30,13 @@ pub use events::{
     NarrationStyle, describe_event, in_flight_write_caption, intro_caption,
     uneventful_tenures_caption,
 };
-pub use facts::{facts, property_clause};
 pub use faults::{fault_names, fault_option_label, message_name};
 pub use log::{LogLine, line_of_event, log_text, step_log};
 pub(crate) use names::server_software_name;
 pub use names::{
     actor_name, backend_name, capitalize, elapsed_rounded, format_instant, join_clients,
     join_with_and, nowrap_duration, nowrap_units, outcome_description, outcome_label,
-    receiver_name, renewal_description, scenario_name, server_name, service_name,
+    property_clause, receiver_name, renewal_description, scenario_name, server_name, service_name,
     storage_check_name, storage_check_short_name, unsupported_reason, workload_name,
 };
 pub use phrases::{
@@ -53,6 +51,6 @@ pub use summary::{
     describe_non_defaults, describe_non_defaults_beside_code, describe_options_except,
     describe_storage_check, duration_preposition, duration_suffix, fencing_note, premise,
     run_summary, scenario_clause, scenario_option_label, scenario_suffix, short_scenario_suffix,
-    workload_clause,
+    workload_clause, workload_note,
 };
 pub use verdict::{Verdict, VerdictStep, client_view_verdict, loss_threshold_verdict, verdict};

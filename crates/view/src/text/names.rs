@@ -3,8 +3,8 @@
 use locksim_model::event::Node;
 use locksim_model::fault::Ppm;
 use locksim_model::{
-    ClientId, Duration, OutcomeClass, ServerId, ServiceKind, Setup, StorageCheckKind, Time,
-    WorkloadKind,
+    ClientId, Duration, OutcomeClass, Property, ServerId, ServiceKind, Setup, StorageCheckKind,
+    Time, WorkloadKind,
 };
 use locksim_params::{Params, RenewalChoice, Resolved, Scenario};
 
@@ -230,6 +230,26 @@ pub fn receiver_name(workload: WorkloadKind) -> &'static str {
     match workload {
         WorkloadKind::Update | WorkloadKind::Leader => "storage",
         WorkloadKind::Cron => "receiver",
+    }
+}
+
+/// Describes a property, such as "data is lost". The text completes "Can it happen that …?".
+pub fn property_clause(property: Property) -> &'static str {
+    match property {
+        Property::LostUpdate => "data is lost",
+        Property::Overwritten => "a late write overwrites newer data",
+        Property::Duplicate => "an email is sent twice",
+        Property::WorkOverlap => "two clients work concurrently",
+        Property::LeaseOverlap => "two clients can both rely on the lock",
+        Property::LateWrite => "a late write is accepted",
+        Property::Stuck => "work is blocked forever",
+        Property::MissedJob => "a job is missed",
+        Property::Stepdown => "a leader steps down while holding the lock",
+        Property::BeliefOverlap => "two clients both believe they hold the lock",
+        Property::HeldByDead => "a dead client holds the lock",
+        Property::LateRejection => "a late write is rejected",
+        Property::Conflict => "an on-time write is rejected",
+        Property::Fenced => "a token or key is rejected",
     }
 }
 

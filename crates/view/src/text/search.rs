@@ -7,9 +7,10 @@ use locksim_model::search::{
 use locksim_model::{Anchor, Duration, Extent, Fault, FaultKind, Setup, Start, Time};
 use locksim_params::Resolved;
 
-use super::facts::property_clause;
 use super::faults::{fault_clause, fault_names};
-use super::names::{format_instant, format_thousands, service_name, storage_check_predicate};
+use super::names::{
+    format_instant, format_thousands, property_clause, service_name, storage_check_predicate,
+};
 use super::phrases::spell_number;
 use super::precision::format_exact;
 

@@ -7,6 +7,7 @@ use locksim_model::{
     ClientId, Duration, Extent, Fault, OutageMode, Setup, Start, StorageCheckKind, Target, Time,
     WorkloadKind,
 };
+use locksim_params::presets::service_defaults;
 use locksim_params::schema::{
     CHECK, FENCE_READS, LAG, OUTAGE_MODE, PAUSE, PAUSE_AT, RELEASE, RENEW, RETRY_WORK, STARTS, WORK,
 };
@@ -32,7 +33,9 @@ pub fn premise(setup: &Setup) -> String {
     };
     match setup.workload.kind() {
         WorkloadKind::Update => {
-            format!("Each client acquires {lock}, reads a file, adds a line, and writes it back.")
+            format!(
+                "Clients take turns with {lock}. Each reads a file, adds a line, and writes it back."
+            )
         }
         WorkloadKind::Cron => {
             format!(
@@ -43,6 +46,23 @@ pub fn premise(setup: &Setup) -> String {
             format!("One client leads and keeps writing, as long as it holds {lock}.")
         }
     }
+}
+
+/// Says that a run has another workload than the default, and names the service if that brings it.
+pub fn workload_note(params: &Params) -> Option<String> {
+    let workload = match params.workload {
+        WorkloadKind::Update => return None,
+        WorkloadKind::Cron => "scheduled jobs",
+        WorkloadKind::Leader => "leader election",
+    };
+    Some(if service_defaults(params.service).workload == params.workload {
+        format!(
+            "{} locks are meant for {workload}, so the workload and its scenarios have changed.",
+            service_name(params.service)
+        )
+    } else {
+        format!("The workload and its scenarios are now about {workload}.")
+    })
 }
 
 /// Returns the text beside the Fencing switch: what it does, or why it is unavailable.

@@ -47,6 +47,7 @@ fn DefenseToggle(defense: Defense, baseline: Memo<Duration>) -> impl IntoView {
     // An unavailable toggle stays focusable, so that a screen reader announces the reason.
     view! {
         <button
+            class="chip"
             aria-pressed=move || defense.is_on(&url.run(), baseline.get()).to_string()
             aria-disabled=move || is_unavailable().then_some("true")
             aria-describedby=move || is_unavailable().then_some("unavailable-defenses")

@@ -25,8 +25,6 @@ use crate::app::tasks::slices::run_in_slices;
 /// default settings of every service that does not poll.
 const INITIAL_STEP_BUDGET: u64 = 150_000;
 
-const STYLES: &str = include_str!("../../../../style/map.css");
-
 /// The map of the current run, or `None` while it is being computed or would answer a question.
 type VisibleMap = Signal<Option<Arc<FailureMap>>>;
 
@@ -52,7 +50,6 @@ pub fn Map() -> impl IntoView {
         None => "Simulating every pause …".into(),
     };
     view! {
-        <style inner_html=STYLES></style>
         <div class="map" aria-busy=move || computed.get().is_none().then_some("true")>
             <Defenses />
             <div class="listing">
@@ -75,7 +72,6 @@ pub fn SingleStrip(site: FaultSite) -> impl IntoView {
     let url = use_url();
     let map = compute_map(Memo::new(move |_| Some(url.run().setup().with_faults([])))).into();
     view! {
-        <style inner_html=STYLES></style>
         <div class="single-strip"><StripSlider site map selection=locate_run(map) /> <Axis map /></div>
     }
 }

@@ -187,6 +187,6 @@ fn bands(layout: &StripLayout, width: f64, marker: Option<Duration>) -> impl Int
     view! {
         {layout.segments.iter().map(band).collect_view()}
         {layout.labels(width, marker).into_iter().map(label).collect_view()}
-        {left.map(|left| view! { <b class="marker" class:beyond=is_beyond style=left></b> })}
+        {left.map(|left| view! { <b class="thumb" class:beyond=is_beyond style=left></b> })}
     }
 }

@@ -78,7 +78,7 @@ pub fn Compare() -> impl IntoView {
         <p class="comparison">{lower_run}</p>
         <p class="small">{move || divergence.get().map(|(_, text)| text)} " " {fencing_note}</p>
         <p class="row">
-            <button class="txt line" on:click=swap>"Swap runs"</button>
+            <button class="txt" on:click=swap>"Swap runs"</button>
         </p>
     }
 }

@@ -193,7 +193,7 @@ fn FaultRow(editor: Editor, index: usize) -> impl IntoView {
                 </span> "."
                 <small>{no_effect_note}</small>
             </span>
-            <button class="remove" aria-label="Remove this fault" on:click=remove>"×"</button>
+            <button class="icon-btn" aria-label="Remove this fault" on:click=remove>"×"</button>
         </li>
     }
 }

@@ -52,7 +52,7 @@ pub fn Options() -> impl IntoView {
             {group(service, options().filter(|key| !is_grouped(key)).collect())}
         </div>
         <p class="row">
-            <button class="txt line" hidden=move || url.place() != Placement::Page || changed_options(&url.run()).next().is_none() on:click=move |_| reset(url, navigator)>
+            <button class="txt" hidden=move || url.place() != Placement::Page || changed_options(&url.run()).next().is_none() on:click=move |_| reset(url, navigator)>
                 "Reset to defaults"
             </button>
             {(url.place() == Placement::Page).then(|| view! {

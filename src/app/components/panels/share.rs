@@ -16,10 +16,10 @@ use wasm_bindgen_futures::JsFuture;
 use web_sys::Blob;
 
 use crate::app::browser;
-use crate::app::browser::clipboard::copy;
 use crate::app::browser::download::{blob, download, encode_png};
+use crate::app::components::copy_button::CopyButton;
 use crate::app::context::{
-    use_navigator, use_panels, use_playback, use_run, use_timeline, use_url,
+    use_mode, use_navigator, use_panels, use_playback, use_run, use_timeline, use_url,
 };
 use crate::app::state::url::Change;
 
@@ -43,7 +43,7 @@ impl Format {
             Format::Svg => ["SVG", "Diagram (SVG)", "svg"],
             Format::Poster => ["Poster", "Poster with diagram and steps (SVG)", "steps.svg"],
             Format::Json => ["JSON", "All events (JSON)", "json"],
-            Format::Log => ["Text", "Steps (text)", "txt"],
+            Format::Log => ["Text", "Step log (text)", "txt"],
         }
     }
 
@@ -81,10 +81,14 @@ pub fn Share() -> impl IntoView {
 /// A link to the current run, its embed code, and buttons to export or import a run.
 #[component]
 fn Exports(choices: RwSignal<EmbedOptions>) -> impl IntoView {
-    let (url, run, timeline) = (use_url(), use_run(), use_timeline());
+    let (url, run) = (use_url(), use_run());
+    let (timeline, mode) = (use_timeline(), use_mode());
     let status = RwSignal::new(String::new());
+    if let Some(quiz) = url.query_untracked().view.quiz {
+        choices.write().question = Some(quiz.subject);
+    }
     let shown = Memo::new(move |_| {
-        let playhead = timeline.now();
+        let playhead = timeline.now().filter(|_| !mode.get().is_asking());
         url.query().edit(|query| {
             query.view.time = playhead.map_or(Duration::ZERO, |now| now.since(Time::ZERO))
         })
@@ -111,9 +115,9 @@ fn Exports(choices: RwSignal<EmbedOptions>) -> impl IntoView {
     view! {
         <p class="share on-site">
             <input type="text" readonly prop:value=run_url aria-label="Link to this run" />
-            <button class="btn" on:click=move |_| copy(run_url(), status)>"Copy link"</button>
+            <CopyButton label="Copy link" text=Signal::derive(run_url) />
         </p>
-        {is_page.then(|| view! { <Embed shown choices status /> })}
+        {is_page.then(|| view! { <Embed shown choices /> })}
         <h3>"Download"</h3>
         <div class="downloads" role="group" aria-label="Download" inert=move || run.is_pending()>
             <GifExport status />

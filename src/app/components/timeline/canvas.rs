@@ -3,6 +3,7 @@
 use leptos::prelude::*;
 use locksim_view::diagram::{Diagram, Placement, Theme};
 
+use crate::app::browser;
 use crate::app::browser::canvas::{paint, use_theme};
 use crate::app::context::{use_mode, use_quiz, use_run, use_timeline, use_url};
 use crate::app::state::quiz::QuizState;
@@ -58,7 +59,10 @@ pub fn Canvas(
             false => paint(&timeline.frame().diagram, theme.get()),
         }
     });
-    let label = move || text_alternative(run, quiz);
+    // The description narrates the whole run, which should not delay the first page's controls.
+    let is_described = browser::after_next_paint(url.place() == Placement::Page);
+    let label =
+        move || if is_described.get() { text_alternative(run, quiz) } else { "Timeline".into() };
     view! { <canvas node_ref=canvas role="img" aria-label=label></canvas> }
 }
 

@@ -2,13 +2,14 @@
 
 mod canvas;
 mod handles;
-pub mod keyframes;
+mod scrubber;
 
 use canvas::Canvas;
 use handles::Handle;
 use leptos::either::Either;
 use leptos::prelude::*;
 use locksim_view::diagram::{HandleKind, KeyframeKind};
+use scrubber::Scrubber;
 
 use crate::app::browser;
 use crate::app::context::{use_mode, use_run, use_timeline, use_url};
@@ -46,7 +47,10 @@ pub fn Timeline() -> impl IntoView {
     let zoom = Signal::derive(move || {
         if mode.get().is_presenting() { (available.get() / SLIDE_WIDTH).max(1.0) } else { 1.0 }
     });
-    let style = move || format!("--height: {}", timeline.frame().diagram.height as i32);
+    let can_scrub = Memo::new(move |_| {
+        let mode = mode.get();
+        mode.is_in_playback() && !mode.is_asking() && !mode.is_presenting()
+    });
     let class = move || match &timeline.frame().playhead {
         Some(playhead) if playhead.impact_progress > 0.0 && playhead.impact_progress < 1.0 => {
             match run.scene().story().keyframes[playhead.keyframe].kind {
@@ -57,13 +61,14 @@ pub fn Timeline() -> impl IntoView {
         _ => "diagram",
     };
     view! {
-        <div class=class aria-busy=move || run.is_pending().then_some("true") style=style node_ref=stage>
+        <div class=class aria-busy=move || run.is_pending().then_some("true") node_ref=stage>
             {if cfg!(not(feature = "ssr")) {
                 Either::Left(view! { <Canvas zoom /> })
             } else {
                 Either::Right(prerendered())
             }}
             {HandleKind::ALL.map(|kind| view! { <Handle stage kind /> })}
+            {move || can_scrub.get().then(Scrubber)}
         </div>
     }
 }

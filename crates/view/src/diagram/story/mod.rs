@@ -267,20 +267,9 @@ impl Story {
             .min(self.ms_to_reach(at, axis))
     }
 
-    /// Returns how many keyframes have been played after `elapsed_ms`. For example, 2.5 means that
-    /// playback is halfway through the third keyframe.
-    pub fn keyframe_progress(&self, elapsed_ms: f64) -> f64 {
-        let index = self
-            .keyframes
-            .iter()
-            .rposition(|keyframe| keyframe.start_ms <= elapsed_ms)
-            .unwrap_or(0);
-        let progress = self.keyframes.get(index).map_or(0.0, |keyframe| {
-            ((elapsed_ms - keyframe.start_ms)
-                / (keyframe.advance_ms + keyframe.flight_ms + keyframe.dwell_ms))
-                .within(0.0, 1.0)
-        });
-        index as f64 + progress
+    /// Returns the index of the keyframe that is playing after `elapsed_ms`.
+    pub fn keyframe_at(&self, elapsed_ms: f64) -> usize {
+        self.keyframes.iter().rposition(|keyframe| keyframe.start_ms <= elapsed_ms).unwrap_or(0)
     }
 }
 

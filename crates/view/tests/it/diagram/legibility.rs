@@ -371,7 +371,9 @@ fn fencing_shows_highest_token() {
 fn speech_bubbles_appear_only_during_playback() {
     let scene = Scene::of(&Query::parse("").0, Placement::Page);
     let axis = scene.axis(1_080.0);
-    let playhead = scene.story().playhead_at(scene.story().duration_ms, &axis);
+    let playhead = scene
+        .story()
+        .playhead_at(scene.story().ms_to_reach(Time::from_micros(8_400_000), &axis), &axis);
     let options = SceneOptions { playhead: Some(&playhead), ..SceneOptions::new(1_080.0, &axis) };
     assert_eq!(texts(&scene.diagram(options), "Still mine!").len(), 1);
     assert!(texts(&draw("", 1_080.0), "!").is_empty());
@@ -494,5 +496,26 @@ fn quiz_does_not_say_what_becomes_of_lock() {
         let diagram =
             Scene::of(&parsed, Placement::Page).marked_or_quiz_diagram(parsed.view.quiz, 1_080.0);
         assert!(texts(&diagram, spoiler).is_empty(), "{query}");
+    }
+}
+
+#[test]
+fn no_bubble_claims_a_lock_after_its_release() {
+    for query in [
+        "",
+        "service=redlock&scenario=clock-jump",
+        "service=redis&scenario=failover",
+        "storage=conditional&pause=5.2",
+    ] {
+        let scene = Scene::of(&Query::parse(query).0, Placement::Page);
+        let axis = scene.axis(1_080.0);
+        let playhead = scene.story().playhead_at(scene.story().duration_ms, &axis);
+        let diagram = scene.diagram(SceneOptions {
+            playhead: Some(&playhead),
+            ..SceneOptions::new(1_080.0, &axis)
+        });
+        for claim in ["Mine!", "mine!", "lock!"] {
+            assert!(texts(&diagram, claim).is_empty(), "{query}: {claim}");
+        }
     }
 }

@@ -1,9 +1,9 @@
-//! Tests of the sentences in a run's step log, alt text and list of facts.
+//! Tests of the sentences in a run's step log and alt text.
 
 use locksim_params::Query;
 use locksim_test_support::SimulatedRun;
 use locksim_view::diagram::Scene;
-use locksim_view::text::{facts, step_log};
+use locksim_view::text::step_log;
 
 use crate::support::{Analyze as _, verdict_text};
 
@@ -207,12 +207,4 @@ fn log_explains_every_rejection_reason() {
             "{query}: {verdict}"
         );
     }
-}
-
-#[test]
-fn facts_omit_states_with_zero_duration() {
-    let query = "service=chubby&latency=0&scenario=custom&faults=pause:A:0:1,pause:B:work:8";
-    let trace = trace(query);
-    let facts = facts(&trace, &step_log(&trace.analyzed()));
-    assert!(facts.iter().all(|fact| !fact.contains(" for 0 s (")), "{facts:?}");
 }

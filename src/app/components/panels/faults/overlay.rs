@@ -29,8 +29,9 @@ pub fn Overlay(editor: Editor, count: Memo<usize>) -> impl IntoView {
     let Editor { times, .. } = editor;
     // The position and text of the tooltip that describes what a click would add.
     let hint = RwSignal::new(None::<(f64, f64, String)>);
-    let is_shown =
-        Memo::new(move |_| panels.is_open(Panel::Faults) && !mode.get().is_in_playback());
+    let is_shown = Memo::new(move |_| {
+        panels.is_open(Panel::Faults) && !mode.get().is_in_playback() && !mode.get().hides_outcome()
+    });
     let lanes = Memo::new(move |_| {
         let clients = times.with(|times| times.run().setup().client_ids().collect::<Vec<_>>());
         let clients = clients.into_iter().map(Node::Client);

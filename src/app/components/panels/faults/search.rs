@@ -142,11 +142,7 @@ fn present_result(url: UrlState, navigator: Navigator, job: LastJob) {
     }
     // An embedded figure must not scroll its host page.
     if url.place() == Placement::Page {
-        request_animation_frame(|| {
-            browser::scroll_into_view(".search-result");
-            // Beside the failure map, the timeline does not stick to the top of the page.
-            browser::scroll_into_view(".with-map .diagram");
-        });
+        request_animation_frame(|| browser::scroll_into_view(".search-result"));
     }
 }
 
@@ -237,7 +233,7 @@ fn result_view(
             false => (" ", "Show this run", found),
         };
         let on_click = move |_| navigator.edit(Change::Step, |params| *params = *other.params());
-        view! { {note} <button class="txt line" on:click=on_click>{label}</button> }
+        view! { {note} <button class="txt" on:click=on_click>{label}</button> }
     });
     Some(
         view! { <p>{stopped} <b>{answer_label(summary.answer)}</b> ": " {summary.description} {switch}</p> },

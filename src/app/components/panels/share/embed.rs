@@ -2,20 +2,18 @@
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-use locksim_analysis::Run;
 use locksim_params::{Keyword, Query, QuizSubject, ResolvedQuery, ThemeChoice};
 use locksim_view::embed::{
     EditScope, EmbedOptions, Host, figure_height, figure_url, single_file, site_url, snippet,
     support_file,
 };
 use locksim_view::export::file_name;
-use locksim_view::text::run_summary;
 use wasm_bindgen::JsCast as _;
 use wasm_bindgen_futures::JsFuture;
 
 use crate::app::browser;
-use crate::app::browser::clipboard::copy;
 use crate::app::browser::download::{blob, download};
+use crate::app::components::copy_button::CopyButton;
 
 /// The name of the published npm package. See `docs/releasing.md`.
 const PACKAGE: Option<&str> = option_env!("NPM_PACKAGE");
@@ -34,11 +32,7 @@ const QUESTIONS: [(Option<QuizSubject>, &str); 4] = [
 
 /// The embed code for a run, with a menu for the type of site, further options and a preview.
 #[component]
-pub fn Embed(
-    shown: Memo<ResolvedQuery>,
-    choices: RwSignal<EmbedOptions>,
-    status: RwSignal<String>,
-) -> impl IntoView {
+pub fn Embed(shown: Memo<ResolvedQuery>, choices: RwSignal<EmbedOptions>) -> impl IntoView {
     let is_open = RwSignal::new(false);
     let text = move || snippet(&current_site_url(), &shown.get(), &choices.get());
     // Changing an iframe's URL would add a history entry, so each URL gets a new iframe.
@@ -52,7 +46,7 @@ pub fn Embed(
             <OptionSelect choices label="Embed in " names=Host::KEYWORDS.into() set=|options, index| options.host = Host::ALL[index] />
             <p class="share">
                 <textarea readonly rows="6" spellcheck="false" aria-label="Embed code" prop:value=text></textarea>
-                <button class="btn" on:click=move |_| copy(text(), status)>"Copy code"</button>
+                <CopyButton label="Copy code" text=Signal::derive(text) />
             </p>
             <p class="small">{move || choices.get().host.hint()}</p>
             {move || support_file().map(|file| view! {
@@ -85,15 +79,18 @@ pub fn Embed(
 #[component]
 pub fn GuideEmbed() -> impl IntoView {
     let (query, notices) = Query::parse(&browser::query_string());
-    let (choices, status) = (RwSignal::new(EmbedOptions::new(Host::Html)), RwSignal::default());
+    let choices = RwSignal::new(EmbedOptions::new(Host::Html));
+    // The guide's first figure is static HTML, so that it needs no WebAssembly for the default run.
+    if let Some(figure) = browser::find("#your-figure") {
+        let printed = choices.get_untracked().query(&query).print();
+        for (key, value) in printed.split('&').filter_map(|pair| pair.split_once('=')) {
+            let _ = figure.set_attribute(key, value);
+        }
+    }
     view! {
         {notices.iter().map(|notice| view! { <p class="notice">{notice.to_string()}</p> }).collect_view()}
-        <p>
-            <b>{run_summary(&Run::of(query.run()))}</b> " "
-            <a href=["./?", &query.print()].concat()>"Change this run"</a>
-        </p>
-        <Embed shown=Memo::new(move |_| query) choices status />
-        <p class="status" role="status">{status}</p>
+        <p>"To show another run, " <a href=["./?", &query.print()].concat()>"change it in the simulator"</a> " and press " <em>"Share"</em> "."</p>
+        <Embed shown=Memo::new(move |_| query) choices />
     }
 }
 

@@ -1,9 +1,9 @@
 //! Draws the current time of playback, and the message that is in flight then.
 
-use crate::diagram::geometry::Point;
+use crate::diagram::geometry::{Point, Rect};
 use crate::diagram::palette::ColorRole;
 use crate::diagram::shape::{Stroke, Style};
-use crate::diagram::timeline::drawing::{Drawing, Layer, polygon, vertical};
+use crate::diagram::timeline::drawing::{Drawing, Layer, horizontal, round_rect, vertical};
 use crate::diagram::timeline::frame::Frame;
 use crate::diagram::timeline::icons;
 
@@ -15,9 +15,11 @@ pub fn playhead(frame: &Frame) -> Option<Drawing> {
         drawing += vertical(Layer::Marker, x, lane.top - 2.0, lane.bottom() + 2.0, stroke);
     }
     if frame.lanes.sizes.axis > 0.0 {
-        let tip = Point::new(x, frame.lanes.axis_y);
-        let corners = [tip, tip.offset(-5.0, 8.0), tip.offset(5.0, 8.0)];
-        drawing += polygon(Layer::Top, &corners, Style::fill(ColorRole::Foreground));
+        // The time axis doubles as the progress bar. Its thumb ends above the labels of the ticks.
+        let (y, color) = (frame.lanes.axis_y, ColorRole::Foreground);
+        let thumb = Rect::around(Point::new(x.min(frame.right - 4.0), y), 4.0, 4.0);
+        drawing += horizontal(Layer::Marker, frame.left, x, y, Stroke::new(color, 2.0))
+            + round_rect(Layer::Top, thumb, 4.0, Style::fill(color));
     }
     Some(drawing + message_in_flight(frame))
 }

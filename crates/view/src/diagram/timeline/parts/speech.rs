@@ -116,12 +116,16 @@ fn choose_bubble(frame: &Frame, client: &ClientAttempt, now: Time) -> Option<Spe
             | AbortReason::SessionEnded => BubbleKind::Aborts,
         }));
     }
+    // A client claims the lock only until it releases it.
+    let is_holding = acquired <= now && now < client.hold_ended_at;
     let rejected = run.rejected_writes.iter().find(|rejected| rejected.write.client == client.id);
-    if rejected.is_some_and(|rejected| !rejected.is_late && frame.has_reached(rejected.at)) {
+    if is_holding
+        && rejected.is_some_and(|rejected| !rejected.is_late && frame.has_reached(rejected.at))
+    {
         return Some(bubble(BubbleKind::RejectedWhileHolding));
     }
     let overlap = run.lease_overlap.as_ref().filter(|overlap| frame.has_reached(overlap.span.from));
-    if overlap.is_some_and(|overlap| overlap.clients.contains(&client.id)) {
+    if is_holding && overlap.is_some_and(|overlap| overlap.clients.contains(&client.id)) {
         return Some(SpeechBubble { is_wrong: true, ..bubble(BubbleKind::HoldsLock) });
     }
     // Neither a rejected write nor a lost write ends up in the file, but the client finds out
@@ -134,7 +138,7 @@ fn choose_bubble(frame: &Frame, client: &ClientAttempt, now: Time) -> Option<Spe
     }
     let is_victim =
         run.last_lost_update().is_some_and(|loss| loss.overwritten.contains(&client.id));
-    if is_unaware_of_loss(frame, client) && !(has_reply && is_victim) {
+    if is_holding && is_unaware_of_loss(frame, client) {
         let kind = if client.ignores_loss() {
             BubbleKind::WritesAnyway
         } else {
@@ -157,7 +161,7 @@ fn choose_bubble(frame: &Frame, client: &ClientAttempt, now: Time) -> Option<Spe
         return (is_victim || is_spared)
             .then(|| SpeechBubble { is_minor: !is_victim, ..bubble(BubbleKind::WriteAccepted) });
     }
-    (acquired <= now && now < client.hold_ended_at).then(|| bubble(BubbleKind::HoldsLock))
+    is_holding.then(|| bubble(BubbleKind::HoldsLock))
 }
 
 /// Returns whether to show, at the current playback position, that a client has lost the lock
@@ -166,11 +170,8 @@ fn is_unaware_of_loss(frame: &Frame, client: &ClientAttempt) -> bool {
     let Some(lost) = client.lock_lost_at.filter(|&lost| frame.has_reached(lost)) else {
         return false;
     };
-    let matters = client.write_sent_at.is_none_or(|sent| sent > lost)
-        || client.hold_ended_at.since(lost) > Duration::from_millis(300);
-    let resumes = client.pauses.iter().map(|pause| pause.to).filter(|&to| to > lost);
-    let resumed_at = resumes.min().unwrap_or(client.hold_ended_at).min(client.hold_ended_at);
-    matters && frame.has_reached(resumed_at)
+    client.write_sent_at.is_none_or(|sent| sent > lost)
+        || client.hold_ended_at.since(lost) > Duration::from_millis(300)
 }
 
 /// Returns a bubble next to the client's bar and, failing that, above the end of the bar.

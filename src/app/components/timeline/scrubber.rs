@@ -1,0 +1,28 @@
+//! Lets a pointer move the playhead along the time axis.
+
+use leptos::prelude::*;
+use locksim_view::text::format_instant;
+
+use crate::app::context::{use_playback, use_timeline};
+
+/// An invisible slider on the time axis, whose values are pixels. It is no tab stop, because the
+/// arrow keys step through the keyframes while Play has the focus.
+#[component]
+pub fn Scrubber() -> impl IntoView {
+    let (timeline, playback) = (use_timeline(), use_playback());
+    let seek = move |x: f64| playback.seek(timeline.axis_untracked().time(x));
+    let position = move || timeline.now().map_or(0.0, |now| timeline.frame().diagram.axis.x(now));
+    view! {
+        <input
+            type="range"
+            class="scrubber"
+            aria-label="Playback position"
+            aria-valuetext=move || timeline.now().map(format_instant)
+            tabindex="-1"
+            style=move || format!("--left: {}px", timeline.frame().diagram.axis_left as i32)
+            max=move || (timeline.frame().diagram.axis.width() as i32).to_string()
+            prop:value=move || (position() as i32).to_string()
+            on:input:target=move |event| seek(event.target().value_as_number())
+        />
+    }
+}
