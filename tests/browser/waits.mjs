@@ -75,6 +75,10 @@ const BENCHMARKS = {
   link: (page, url) => openThrottled(page, `${url}?pause=3`, ["#simulator:has(canvas) .strip", "Nothing is lost."]),
   controls: (page, url) =>
     openThrottled(page, `${url}?pause=3`, ["#simulator:not(.waiting) .strip", "Nothing is lost."]),
+  async "controls of the first page, without throttling"(page, url) {
+    await page.addInitScript(stopwatch, ["#simulator:has(canvas) .strip", "B’s write is lost."]);
+    await page.goto(url, { waitUntil: "commit" });
+  },
   async tap(page, url) {
     await openThrottled(page, url, ["#simulator .strip", "Skip to the end"]);
     await page.waitForTimeout(READING_MS);

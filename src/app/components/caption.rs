@@ -28,6 +28,9 @@ pub fn Caption(
     /// The text that replaces the reason of the verdict, if any.
     #[prop(optional, into)]
     takeaway: Signal<Option<String>>,
+    /// Whether the headline goes without the color and the icon of its tone.
+    #[prop(optional)]
+    is_neutral: Signal<bool>,
     /// Further buttons.
     #[prop(optional)]
     children: Option<Children>,
@@ -60,7 +63,7 @@ pub fn Caption(
             .filter(|verdict| !verdict.steps.is_empty())
     });
     view! {
-        <div class="strip" data-tone=move || caption_tone(run, timeline)>
+        <div class="strip" data-tone=move || caption_tone(run, timeline).filter(|_| !is_neutral.get())>
             <PlayButton />
             <div class="caption-text" aria-live="polite">
                 <p class="cap">{move || caption_text(run, player, timeline)}</p>

@@ -39,9 +39,9 @@ pub fn Log() -> impl IntoView {
         // The log would reveal the answer to a quiz question.
         <section class="step-log" aria-label="Step log" hidden=move || run.is_pending() || mode.get().is_asking()>
             <header class="panel-header"><h2>"Step log"</h2><PlaybackOptions /></header>
+            <div inner_html=include_str!("../../../assets/legend.html")></div>
             <p class="current-state small js">{state}</p>
             {move || view! { <Entries scene=scene.get() now /> }}
-            <div inner_html=include_str!("../../../assets/legend.html")></div>
         </section>
     }
 }

@@ -1,7 +1,7 @@
 //! Switches the tools of the Tools menu on and off, and moves the focus to match.
 
 use leptos::prelude::*;
-use locksim_params::{Quiz, QuizSubject, ResolvedQuery};
+use locksim_params::{ComparisonTarget, Quiz, QuizSubject, ResolvedQuery};
 use locksim_view::diagram::Placement;
 
 use super::navigator::Navigator;
@@ -9,7 +9,7 @@ use super::playback::Playback;
 use crate::app::browser;
 use crate::app::state::mode::Mode;
 use crate::app::state::panels::{Panel, PanelState};
-use crate::app::state::url::UrlState;
+use crate::app::state::url::{Change, UrlState};
 
 /// A tool that stays on until the user switches it off.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -92,6 +92,12 @@ impl Tools {
         let target = match tool {
             Tool::Panel(panel) => {
                 self.panels.open(panel);
+                // The diagram must have its final height before the page scrolls to the panel.
+                let query = self.url.query_untracked();
+                if panel == Panel::Compare && query.compared().is_none() {
+                    self.navigator
+                        .navigate(Change::Step, ComparisonTarget::StorageCheck.apply(&query, None));
+                }
                 ".panel:not([hidden]) > header h2"
             }
             Tool::Map => {

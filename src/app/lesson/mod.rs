@@ -43,6 +43,10 @@ pub fn LessonPage(query: String) -> impl IntoView {
     let takeaway =
         Signal::derive(move || if shows_map() { Some(String::new()) } else { lesson.takeaway() });
     let is_summary = move || matches!(lesson.activity(), Activity::Summary);
+    // In a choice, red and green grade the answer, and the right one may accept a failure.
+    let is_neutral = Signal::derive(move || {
+        matches!(lesson.activity(), Activity::Experiment { control: Control::Choice(_), .. })
+    });
     let controls = move || (move || control(lesson.activity())).into_any();
     view! {
         <Notices />
@@ -52,7 +56,7 @@ pub fn LessonPage(query: String) -> impl IntoView {
             <p class="puzzle-status" role="status" hidden=move || !shows_map()>{move || shows_map().then(|| lesson.takeaway())}</p>
             <div class="stage" hidden=is_summary>
                 <MapPanel />
-                <Show when=move || !is_summary()><RunView controls=controls()><Caption takeaway /></RunView></Show>
+                <Show when=move || !is_summary()><RunView controls=controls()><Caption takeaway is_neutral /></RunView></Show>
             </div>
             {move || is_summary().then(Summary)}
             <StepNavigation lesson />

@@ -51,13 +51,14 @@ pub fn ServiceTable() -> impl IntoView {
     let choice = move |choice: TableCheck| {
         view! {
             <label>
-                <input type="radio" name="check" data-id=choice_id(choice) checked=choice == check.get_untracked() on:change=move |_| check.set(choice) />
+                // Back would otherwise restore the choice, but not its table.
+                <input type="radio" autocomplete="off" name="check" data-id=choice_id(choice) checked=choice == check.get_untracked() on:change=move |_| check.set(choice) />
                 {check_label(choice)}
             </label>
         }
     };
     view! {
-        <p class="lead">"Each cell is one run, with " {move || durations(&params.get())} ". Select a cell to see it."</p>
+        <p class="lead">"Each cell is one run, with " {move || durations(&params.get())} " unless a note says otherwise. Select a cell to see it."</p>
         <fieldset class="choices"><legend>"Storage check"</legend>{TableCheck::ALL.map(choice)}</fieldset>
         <p class="small check-description">{move || check_description(check.get(), &params.get())}</p>
         {move || view! { <Grid params=params.get() check=check.get() shown /> }}

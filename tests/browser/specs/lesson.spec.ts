@@ -187,6 +187,13 @@ test("a choice is answered by its run, and can be changed", async ({ page }) => 
   await expect(caption(page)).toHaveText("A’s and B’s writes are safe.");
 });
 
+test("a right choice that accepts a duplicate says so, and its headline is not red", async ({ page }) => {
+  await openLesson(page, "step=report");
+  await page.getByRole("button", { name: "Redis with a lease" }).click();
+  await expect(takeaway(page)).toContainText("This duplicate is acceptable");
+  await expect(page.locator("#simulator [data-tone]")).toHaveCount(0);
+});
+
 test("the puzzle shows all of storage's code, whichever defenses are on", { tag: "@layout" }, async ({ page }) => {
   for (const size of SCREENS) {
     await page.setViewportSize(size);

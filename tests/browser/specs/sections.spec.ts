@@ -170,3 +170,13 @@ test("every page has the same header and footer on a small phone", { tag: "@layo
   }
   expect(layouts.size).toBe(1);
 });
+
+test("after Back, the table's choice of check matches its cells", async ({ page }) => {
+  await open(page);
+  await page.getByRole("radio", { name: "Fencing", exact: true }).check();
+  await expect(page.locator("#table a.protected").first()).toBeVisible();
+  await page.getByRole("link", { name: "See every run." }).click();
+  await page.goBack();
+  await expect(page.getByRole("radio", { name: "No check" })).toBeChecked();
+  await expect(page.locator("#table a.protected")).toHaveCount(0);
+});

@@ -1,6 +1,6 @@
 // The first page as a whole: the four experiments, its panels, quizzes and presentation mode.
 
-import { expect, type Page, test } from "@playwright/test";
+import { expect, type Locator, type Page, test } from "@playwright/test";
 import { seededRandom } from "../seeded-random";
 import {
   axeViolations,
@@ -25,6 +25,13 @@ const controls = (page: Page) => ({
   lease: page.getByRole("textbox", { name: "Lease duration" }),
   pause: page.getByRole("textbox", { name: "Fault duration" }),
 });
+
+/** Returns whether the center of an element is in the viewport, and nothing covers it. */
+const isOnTop = (part: Locator) =>
+  part.evaluate((element) => {
+    const { x, y, width, height } = element.getBoundingClientRect();
+    return element.contains(document.elementFromPoint(x + width / 2, y + height / 2));
+  });
 
 for (const size of SCREENS) {
   test(`the four experiments work in order through the controls, the first three within the first screen at ${size.width} px`, {
@@ -107,10 +114,11 @@ for (const size of SCREENS) {
       if (name !== "Quiz" && name !== "Client view") {
         const title = page.getByRole("heading", { name, exact: true });
         await expect(title).toBeFocused();
+        await expect(page.getByRole("region", { name }).locator(".lazy > div")).toBeVisible();
         edges.add((await title.boundingBox())!.x);
       }
       for (const button of [toolsButton(page), page.getByRole("button", { name: "Share" })])
-        await expect(button, name).toBeInViewport();
+        await expect.poll(() => isOnTop(button), name).toBe(true);
     }
     expect(edges.size).toBe(1);
   });
@@ -312,11 +320,7 @@ test("a panel never covers the verdict or Play, however far it is scrolled", { t
           ? [page.locator(".comparison")]
           : [caption(page), page.locator("[data-id=play]")];
       for (const part of [...verdict, last]) {
-        const isOnTop = await part.evaluate((it) => {
-          const { x, y, width, height } = it.getBoundingClientRect();
-          return it.contains(document.elementFromPoint(x + width / 2, y + height / 2));
-        });
-        expect(isOnTop, `${name} at ${size.width} px`).toBe(true);
+        expect(await isOnTop(part), `${name} at ${size.width} px`).toBe(true);
       }
     }
   }

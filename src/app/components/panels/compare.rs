@@ -5,31 +5,24 @@ use locksim_analysis::Run;
 use locksim_analysis::comparison::first_difference;
 use locksim_model::{ServiceKind, StorageCheckKind, Time};
 use locksim_params::{ComparisonTarget, Keyword, alternative_service, swap_runs};
-use locksim_view::diagram::{Scene, SceneSpec};
+use locksim_view::diagram::Scene;
 use locksim_view::text::comparison::{
     comparison_label, describe_divergence, other_check_label, run_labels,
 };
 use locksim_view::text::{service_name, unsupported_reason};
 
-use crate::app::context::{use_navigator, use_panels, use_run, use_timeline, use_url};
-use crate::app::state::panels::Panel;
+use crate::app::context::{use_navigator, use_run, use_timeline, use_url};
 use crate::app::state::url::Change;
 
 /// The comparison panel, which lets the user choose a second run.
 #[component]
 pub fn Compare() -> impl IntoView {
-    let (url, run, panels) = (use_url(), use_run(), use_panels());
+    let (url, run) = (use_url(), use_run());
     let (timeline, navigator) = (use_timeline(), use_navigator());
     let select = move |target: ComparisonTarget| {
         let before = url.previous_params();
         navigator.navigate(Change::Step, target.apply(&url.query_untracked(), before));
     };
-    Effect::new(move || {
-        let has_other = SceneSpec::of(&url.query_untracked()).compared.is_some();
-        if panels.is_open(Panel::Compare) && !has_other {
-            select(ComparisonTarget::StorageCheck);
-        }
-    });
     let divergence = Memo::new(move |_| divergence_of(&run.scene()));
     Effect::new(move || timeline.set_divergence(divergence.get().and_then(|(at, _)| at)));
     let selected =
