@@ -264,7 +264,7 @@ for (const name of (process.env.ENGINES ?? "firefox,webkit").split(",")) {
           [640, 360, "light"],
         ]) {
           const html = `<iframe src="${siteUrl}${path}?theme=${theme}" width="${width}" height="${height}"></iframe>`;
-          await page.get(new URL(`/page?${new URLSearchParams({ html })}`, siteUrl).href);
+          await page.get(`http://localhost:${site.address().port}/page?${new URLSearchParams({ html })}`);
           await page.switchTo().frame(0);
           await find("#simulator:not(.waiting) :is(canvas, textarea)");
           const overflow = () => document.documentElement.scrollWidth - document.documentElement.clientWidth;

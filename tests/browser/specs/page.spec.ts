@@ -466,6 +466,7 @@ test("faults are shown as sentences with inline controls", async ({ page }) => {
   await panel.getByRole("combobox", { name: "Fault type" }).last().selectOption({ label: "crashes" });
   await expect(page).toHaveURL(/faults=pause:A:work~0\.25:3,crash:B:6$/);
   await panel.getByRole("button", { name: "Remove this fault" }).last().click();
+  await expect(panel.getByRole("button", { name: "Add a fault" })).toBeFocused();
   await useTool(page, "Undo");
   await expect(panel.getByRole("button", { name: "Remove this fault" })).toHaveCount(2);
   await page.getByRole("button", { name: "Redo" }).click();

@@ -102,7 +102,7 @@ pub fn Faults(
             {move || errors.get().into_iter().map(|text| view! { <li>{text}</li> }).collect_view()}
         </ul>
         <p class="row" hidden=move || bounds.is_some() && is_full()>
-            <button class="btn" disabled=is_full on:click=add>
+            <button class="btn" data-id="add-fault" disabled=is_full on:click=add>
                 "Add a fault"
             </button>
             <span class="small">"Or click a lane in the timeline. Drag a fault to move it, or its edges to resize it."</span>
@@ -161,6 +161,7 @@ fn FaultRow(editor: Editor, index: usize) -> impl IntoView {
     };
     let remove = move |_| {
         editor.apply(Change::Step, times.with_untracked(|times| times.without_fault(index)));
+        request_animation_frame(|| browser::focus_in_place("[data-id=add-fault]"));
     };
     view! {
         <li>

@@ -12,7 +12,7 @@ use locksim_view::diagram::{HandleKind, KeyframeKind};
 use scrubber::Scrubber;
 
 use crate::app::browser;
-use crate::app::context::{use_mode, use_run, use_timeline, use_url};
+use crate::app::context::{use_mode, use_run, use_timeline};
 
 /// The layout width of a slide in pixels, before it is scaled to the screen.
 const SLIDE_WIDTH: f64 = 760.0;
@@ -80,7 +80,7 @@ fn prerendered() -> impl IntoView {
 
     use crate::app::context;
 
-    let (url, run, quiz) = (use_url(), use_run(), context::use_quiz());
+    let (url, run, quiz) = (context::use_url(), use_run(), context::use_quiz());
     let (scene, question) = (run.scene_untracked(), quiz.open_question());
     let (label, markers) = (canvas::text_alternative(run, quiz), use_timeline().markers());
     let render = |&(width, class): &(f64, &'static str)| {
