@@ -58,6 +58,8 @@ test(`a shared link's diagram and verdict need at most ${LINK} kB`, async ({ pag
 
 test("a panel loads at most three more WebAssembly files", async ({ page, baseURL }) => {
   await page.goto("./", { waitUntil: "networkidle" });
+  // On a busy machine, the network can be idle before the page has asked for its own files.
+  await expect(diagram(page)).toBeVisible();
   const { requested } = trackRequests(page, baseURL!);
   await useTool(page, "Options");
   await expect(page.locator(".opts")).toBeVisible();
