@@ -38,7 +38,7 @@ const BUILD_ENV_PREFIXES: [&str; 4] =
 pub const RUSTFLAGS_VAR: &str = "CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUSTFLAGS";
 
 /// Compiler flags for development. Leptos then boxes every view, which compiles much faster than
-/// its nested types, but makes a release larger and slower to start.
+/// its nested types, but makes a release larger.
 pub const PREVIEW_RUSTFLAGS: &str = "--cfg=erase_components";
 
 /// Compiler flags for a release. They keep the linker’s relocations, which the splitter needs.

@@ -13,9 +13,9 @@ pub fn NextButton() -> impl IntoView {
     let (url, run) = (use_url(), use_run());
     let (next_step, mode) = (use_next_step(), use_mode());
     run.enable_follow_ups(url.offers("next"));
-    let shows_whole_run = Memo::new(move |_| !mode.get().is_in_playback());
+    let shows_whole_run = move || !mode.get().is_in_playback();
     let label = Memo::new(move |_| match run.follow_ups().recent() {
-        _ if !shows_whole_run.get() => Some(ButtonLabel::new("Skip to the end", "")),
+        _ if !shows_whole_run() => Some(ButtonLabel::new("Skip to the end", "")),
         _ if mode.get().is_asking() => None,
         _ if mode.get().is_client_view() => Some(ButtonLabel::new("Show what really happened", "")),
         _ if !url.offers("next") => None,
@@ -36,7 +36,7 @@ pub fn NextButton() -> impl IntoView {
     view! {
         <button
             data-id="next"
-            class=move || if shows_whole_run.get() { "btn primary next-btn" } else { "txt skip" }
+            class=move || if shows_whole_run() { "btn primary next-btn" } else { "txt skip" }
             hidden=move || label.read().is_none()
             on:click=move |_| next_step.advance()
         >

@@ -35,7 +35,6 @@ fn key_handler() -> impl Fn(web_sys::KeyboardEvent) + Copy {
             _ if mode.get().is_presenting() || panels.is_sharing() => return,
             "escape" if browser::find(":popover-open").is_some() => return,
             "escape" if untrack(|| tools.close_topmost()) => {}
-
             "z" if url.place() != Placement::Page || mode.get().is_asking() => return,
             // Text fields have their own undo.
             "z" if has_ctrl && !event.alt_key() && !browser::is_typing() => {

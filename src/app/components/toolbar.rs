@@ -80,7 +80,6 @@ fn MenuItem(tool: Tool) -> impl IntoView {
 #[component]
 pub fn FigureToolbar() -> impl IntoView {
     let (url, mode) = (use_url(), use_mode());
-    let tools = use_tools();
     let (has_steps, has_tools) = (url.offers("steps"), url.offers("tools"));
     let has_faults = url.offers(schema::FAULTS.name);
     let is_offered = |tool: &Tool| has_tools || has_faults && *tool == Tool::Panel(Panel::Faults);
@@ -90,7 +89,7 @@ pub fn FigureToolbar() -> impl IntoView {
     (has_steps || has_tools || has_faults).then(|| view! {
         <div class="toolbar">
             <button class="txt" data-id="Steps" hidden=!has_steps aria-expanded=move || shows_log.get().to_string() on:click=move |_| shows_log.update(|shows| *shows = !*shows)>"Step log"</button>
-            {has_tools.then(|| view! { <Chip tool=Tool::ClientView is_shown=Signal::derive(move || tools.is_on(Tool::ClientView)) /> })}
+            {has_tools.then(|| view! { <Chip tool=Tool::ClientView /> })}
             <span class="tools" hidden=move || mode.get().hides_outcome()>
                 {buttons.collect_view()}
                 {has_tools.then(|| view! { <ShareDialog /> })}
@@ -120,24 +119,19 @@ fn ToolButton(tool: Tool, #[prop(optional)] described_by: Option<String>) -> imp
 /// The tools that are on, but have no panel with a close button to show it.
 #[component]
 fn ActiveTools() -> impl IntoView {
-    let (run, tools) = (use_run(), use_tools());
-    let is_shown = move |tool| match tool {
-        Tool::Panel(Panel::Compare) => run.scene().compared.is_some() && !tools.is_on(tool),
-        _ => tools.is_on(tool),
-    };
-    [Tool::ClientView, Tool::Quiz, Tool::Panel(Panel::Compare)]
-        .map(|tool| view! { <Chip tool is_shown=Signal::derive(move || is_shown(tool)) /> })
+    [Tool::ClientView, Tool::Quiz, Tool::Panel(Panel::Compare)].map(|tool| view! { <Chip tool /> })
 }
 
-/// A button that names a tool that is on, and switches it off.
+/// A button that names a tool while it is on without a panel, and switches it off.
 #[component]
-fn Chip(tool: Tool, is_shown: Signal<bool>) -> impl IntoView {
-    let (tools, is_shown) = (use_tools(), Memo::new(move |_| is_shown.get()));
-    move || {
-        is_shown.get().then(|| view! {
-        <button class="chip" aria-label=[tool.name(), ": switch off"].concat() on:click=move |_| tools.switch_off(tool)>{tool.name()}</button>
-    })
-    }
+fn Chip(tool: Tool) -> impl IntoView {
+    let (run, tools) = (use_run(), use_tools());
+    let is_shown = Memo::new(move |_| match tool {
+        Tool::Panel(Panel::Compare) => run.scene().compared.is_some() && !tools.is_on(tool),
+        _ => tools.is_on(tool),
+    });
+    let button = move || view! { <button class="chip" aria-label=[tool.name(), ": switch off"].concat() on:click=move |_| tools.switch_off(tool)>{tool.name()}</button> };
+    move || is_shown.get().then(button)
 }
 
 /// The Share button and its dialog.

@@ -36,16 +36,15 @@ pub fn Timeline() -> impl IntoView {
     let stage = NodeRef::<leptos::html::Div>::new();
     let available = RwSignal::new(untrack(|| timeline.width()));
     browser::track_width(stage, available);
+    // Other changes of the mode must not repaint the canvas.
+    let is_presenting = Memo::new(move |_| mode.get().is_presenting());
     Effect::new(move || {
-        let width = if mode.get().is_presenting() {
-            available.get().min(SLIDE_WIDTH)
-        } else {
-            available.get()
-        };
+        let width =
+            if is_presenting.get() { available.get().min(SLIDE_WIDTH) } else { available.get() };
         timeline.set_width(width);
     });
     let zoom = Signal::derive(move || {
-        if mode.get().is_presenting() { (available.get() / SLIDE_WIDTH).max(1.0) } else { 1.0 }
+        if is_presenting.get() { (available.get() / SLIDE_WIDTH).max(1.0) } else { 1.0 }
     });
     let can_scrub = Memo::new(move |_| {
         let mode = mode.get();
