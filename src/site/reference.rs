@@ -73,7 +73,10 @@ pub const KEY_GROUPS: [KeyGroup; 6] = [
         title: "Service options",
         keys: "recheck tick max-session lock-delay sequencer token release extend lag retry tries max-wait once worst-backoff restart nodes pool keepalive db-time",
     },
-    KeyGroup { title: "Display", keys: "map compare t client-view theme controls present embed" },
+    KeyGroup {
+        title: "Display",
+        keys: "map compare t client-view theme controls explanation present embed",
+    },
     KeyGroup { title: "Questions and exercises", keys: "quiz ask exercise impossible" },
 ];
 

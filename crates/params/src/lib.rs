@@ -113,6 +113,8 @@ pub struct ViewOptions {
     pub compare: Option<Params>,
     /// The controls that the simulator shows when it is embedded in another page.
     pub controls: Controls,
+    /// Whether an embedded figure explains its headline with steps and notes.
+    pub explanation: bool,
     /// A question about the run. Playback stops at the question until the user answers it.
     pub quiz: Option<Quiz>,
     /// The analysis to open below the run, such as a fault search.
@@ -139,7 +141,13 @@ impl ViewOptions {
 
     /// Returns these options without the quiz and the embedding options, for use on the full page.
     pub fn for_full_page(self) -> ViewOptions {
-        ViewOptions { embed: false, controls: Controls::default(), quiz: None, ..self }
+        ViewOptions {
+            embed: false,
+            explanation: true,
+            controls: Controls::default(),
+            quiz: None,
+            ..self
+        }
     }
 }
 
@@ -168,6 +176,7 @@ impl Default for Query {
             present: false,
             exercise: 0,
             impossible: false,
+            explanation: true,
         };
         Query { params: Params::default(), view }
     }

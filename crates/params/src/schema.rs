@@ -290,6 +290,8 @@ keys! {
         always_relevant, view.theme, to_keyword_value(ThemeChoice::keyword), from_keyword_value(ThemeChoice::from_keyword);
     CONTROLS "controls": ValueKind::Controls, "The controls that users of an embedded figure can see and change.",
         always_relevant, view.controls, Value::Controls, Value::controls;
+    EXPLANATION "explanation": ValueKind::Switch, "Whether an embedded figure explains its headline with numbered steps and notes.",
+        always_relevant, view.explanation, Value::Switch, Value::switch;
     QUIZ "quiz": ValueKind::Quiz,
         "A question that stops playback until it is answered: which value is stored, who holds the lock, or whether an update is lost.",
         always_relevant, view.quiz, Value::Quiz, Value::quiz;

@@ -6,9 +6,9 @@ use locksim_model::event::{AbortReason, LockEndReason};
 use locksim_model::protocol::{Protocol, RenewMode};
 use locksim_model::{
     ClientId, Duration, EventKind, Extent, Fault, FaultKind, Outcome, OutcomeClass, Property,
-    RunEndReason, Target,
+    RunEndReason, StorageCheckKind, Target,
 };
-use locksim_params::{RenewalChoice, schema};
+use locksim_params::{RenewalChoice, Resolved, schema};
 
 use super::chain::{Chain, ChainBuilder, lost_clients};
 use super::downtime::DowntimeCause;
@@ -74,6 +74,8 @@ pub enum Note {
     Rejection(RejectedWrite),
     /// Storage rejects this many writes.
     Rejections(usize),
+    /// An update is lost despite fencing, and none would be if reads carried the token too.
+    FencingGap,
     /// The lock failed, and the storage check would have rejected a conflicting write.
     Protected,
     /// The lock failed and nothing protects the data, but the writes happen not to collide.
@@ -179,6 +181,9 @@ pub(super) fn collect(builder: &ChainBuilder, chain: &Chain, headline: &Headline
         notes.add_violation(finding);
     }
     notes.add_storage_results(headline);
+    if run.trace.outcome.lost_updates > 0 && fenced_reads_protect(&run.resolved, builder.budget) {
+        notes.list.push(Note::FencingGap);
+    }
     let reacquired = run.tenures.iter().find(|tenure| run.is_reacquired_by_renewal(tenure));
     let is_stated = chain.has(|kind| matches!(kind, StepKind::Ending(_, Ending::Reacquires(_))));
     notes
@@ -548,6 +553,17 @@ fn is_notable(run: &Run, property: Property, condition: &Cause) -> bool {
         Cause::Setting(key) if key == &schema::WORK => !property.is_liveness(),
         Cause::Setting(key) => [&schema::LATENCY, &schema::DEADLINE, &schema::HOLD].contains(&key),
     }
+}
+
+/// Returns whether `run` has tokens only on writes, and would lose no update with tokens on reads.
+fn fenced_reads_protect(run: &Resolved, budget: &StepBudget) -> bool {
+    let params = run.params();
+    if params.storage != StorageCheckKind::Fencing || params.fence_reads {
+        return false;
+    }
+    let fenced = run.edit(|params| params.fence_reads = true);
+    let outcome = Outcome::with_budget(fenced.setup(), budget);
+    outcome.lost_updates == 0 && outcome.class() != OutcomeClass::Incomplete
 }
 
 /// Returns the note on a late write that is harmless only because a waiter has given up.

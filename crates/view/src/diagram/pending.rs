@@ -71,6 +71,6 @@ impl PendingScene {
         let other = self.spec.compared.zip(self.compared).map(to_run);
         let Verdicts { primary, compared } = evaluate(&run, other.as_ref())?;
         let compared = other.zip(compared).map(|(run, verdict)| ComparedRun { run, verdict });
-        Some(Scene::from_parts(run, primary, compared, placement))
+        Some(Scene::from_parts(&self.spec, run, primary, compared, placement))
     }
 }

@@ -52,6 +52,8 @@ pub struct SceneSpec {
     pub compared: Option<Resolved>,
     /// Whether to show only what client A knows.
     pub is_client_view: bool,
+    /// Whether a figure shows more of the verdict than its headline.
+    pub has_explanation: bool,
 }
 
 impl SceneSpec {
@@ -60,7 +62,12 @@ impl SceneSpec {
         let is_client_view = query.view.is_client_view();
         // A comparison run could reveal the quiz answer or what the client view hides.
         let other = query.compared().filter(|_| query.view.quiz.is_none() && !is_client_view);
-        SceneSpec { primary: *query.run(), compared: other.copied(), is_client_view }
+        SceneSpec {
+            primary: *query.run(),
+            compared: other.copied(),
+            is_client_view,
+            has_explanation: query.view.explanation,
+        }
     }
 
     /// If the client view is enabled, removes the events that client A cannot see, so that the page
@@ -200,15 +207,19 @@ impl Scene {
         let verdict = full_verdict(&run);
         let compared = spec.compared.as_ref().map(Run::of);
         let compared = compared.map(|run| ComparedRun { verdict: full_verdict(&run), run });
-        Scene::from_parts(run, verdict, compared, placement)
+        Scene::from_parts(spec, run, verdict, compared, placement)
     }
 
     pub(super) fn from_parts(
+        spec: &SceneSpec,
         run: Run,
-        verdict: Verdict,
+        mut verdict: Verdict,
         compared: Option<ComparedRun>,
         placement: Placement,
     ) -> Scene {
+        if placement == Placement::Embedded && !spec.has_explanation {
+            verdict.remove_explanation();
+        }
         Scene { story: OnceLock::new(), run, verdict, compared, placement }
     }
 
@@ -341,6 +352,14 @@ impl Scene {
         };
         let shift = |loss: &Interval| Interval { from: loss.from + start, to: loss.to + start };
         losses.iter().map(shift).collect()
+    }
+
+    /// Returns every caption that playback can show.
+    pub fn captions(&self) -> impl Iterator<Item = &String> {
+        self.story()
+            .keyframes
+            .iter()
+            .flat_map(|keyframe| keyframe.in_flight_caption.iter().chain([&keyframe.caption]))
     }
 
     /// Returns a text description of the diagram for screen readers.

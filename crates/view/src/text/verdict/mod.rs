@@ -44,7 +44,22 @@ pub struct VerdictStep {
     pub event: usize,
 }
 
+/// The note on a run that loses an update despite fencing.
+const FENCING_GAP_NOTE: &str = "No update would be lost if reads carried the token too.";
+
 impl Verdict {
+    /// Returns whether the run loses an update only because its reads carry no fencing token.
+    pub fn has_fencing_gap(&self) -> bool {
+        self.notes.iter().any(|note| note == FENCING_GAP_NOTE)
+    }
+
+    /// Removes the steps and the notes. The remedy for the gap in fencing stays, because without
+    /// it, the headline would say that fencing does not work.
+    pub(crate) fn remove_explanation(&mut self) {
+        self.steps.clear();
+        self.notes.retain(|note| note == FENCING_GAP_NOTE);
+    }
+
     /// Returns the steps and the notes as one paragraph.
     pub fn reason(&self) -> String {
         let steps = self.steps.iter().map(|step| &step.text);

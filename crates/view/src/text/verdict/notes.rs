@@ -10,7 +10,7 @@ use locksim_params::schema::name;
 use locksim_params::{ClientABehavior, Key};
 
 use super::headline::{clients_do, writes_are};
-use super::{VerdictWriter, sentence};
+use super::{FENCING_GAP_NOTE, VerdictWriter, sentence};
 use crate::text::faults::fault_clause;
 use crate::text::names::{join_with_and, storage_check_predicate};
 use crate::text::phrases::{
@@ -73,6 +73,7 @@ impl VerdictWriter<'_> {
             Note::LostUpdates(count) => {
                 total(*count as usize, "writes replace data that their sender has not read")
             }
+            Note::FencingGap => return FENCING_GAP_NOTE.into(),
             Note::Protected => format!(
                 "storage {}, which protects the data at any timing",
                 storage_check_predicate(self.setup.check.kind())

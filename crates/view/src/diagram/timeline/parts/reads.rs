@@ -15,7 +15,7 @@ use crate::diagram::timeline::label::Label;
 use crate::diagram::timeline::lanes::Lane;
 use crate::text::labels;
 
-/// The radius of the dot at the start of a read , in pixels.
+/// The radius of the dot at the start of a read, in pixels.
 const DOT_RADIUS: f64 = 3.0;
 
 pub fn reads(frame: &Frame) -> Drawing {
