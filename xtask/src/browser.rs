@@ -78,6 +78,7 @@ pub fn test_hosts(sh: &Shell, arguments: &[String]) -> Result<()> {
     let _python =
         sh.push_env("PYTHONPATH", tools::python_packages(sh, "tests/hosts/requirements.txt")?);
     let _path = sh.push_env("PATH", tools::prepend_to_path(&tools::mdbook().find_or_install(sh)?)?);
+    let _quarto = tools::quarto(sh)?.map(|command| sh.push_env("LOCK_SIMULATOR_QUARTO", command));
     run_playwright(sh, &[&["--config=hosts".into()], arguments].concat())
 }
 

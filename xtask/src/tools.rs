@@ -15,8 +15,8 @@ use xshell::{Shell, cmd};
 use crate::download::Archive;
 use crate::install::{BinarySource, CargoPackage, Tool};
 use crate::packages::MissingPrerequisite;
-use crate::step::step;
-use crate::{cache, version};
+use crate::step::{optional_step, step};
+use crate::{cache, conda, version};
 
 /// The oldest Node.js major version that the tools and tests support.
 const MIN_NODE_VERSION: u32 = 20;
@@ -91,6 +91,27 @@ pub fn geckodriver() -> Tool {
 /// Returns mdBook, one of the site generators in `tests/hosts`.
 pub fn mdbook() -> Tool {
     published("mdbook", "0.5.2", vec![BinarySource::CondaForge])
+}
+
+/// Returns a shell command that runs Quarto, one of the site generators in `tests/hosts`. Returns
+/// `None` if it is neither on the `PATH` nor available from conda-forge.
+pub fn quarto(sh: &Shell) -> Result<Option<String>> {
+    const VERSION: &str = "1.9.38";
+    if which("quarto").is_ok() {
+        return Ok(Some("quarto".into()));
+    }
+    let Some(manager) = conda::find_manager() else { return Ok(None) };
+    // The environment contains its own path, so it cannot be moved into the tool cache.
+    let prefix = sh.current_dir().join("target").join(format!("quarto-{VERSION}"));
+    let probe =
+        cmd!(sh, "{manager} run --prefix {prefix} quarto --version").quiet().ignore_stderr();
+    let is_installed = probe.read().is_ok()
+        || optional_step(&format!("Installing Quarto {VERSION} from conda-forge"), |log| {
+            conda::probe(sh, log, &manager)?;
+            conda::install(sh, log, &manager, &prefix, &[&format!("quarto=={VERSION}")])
+        })?;
+    Ok(is_installed
+        .then(|| format!("\"{}\" run --prefix \"{}\" quarto", manager.display(), prefix.display())))
 }
 
 /// Returns cargo-deny, which checks the dependencies.

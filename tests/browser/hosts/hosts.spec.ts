@@ -10,6 +10,9 @@ import { Figure, openShare, serveFolder, unpackPackage } from "../host";
 
 const ROOT = fileURLToPath(new URL("../../hosts/", import.meta.url));
 
+/** The command that runs Quarto, if `cargo xtask hosts` could install it. */
+const QUARTO = process.env.LOCK_SIMULATOR_QUARTO;
+
 type Host = {
   /** The platform's name in the Share dialog. */
   name: string;
@@ -71,6 +74,7 @@ const HOSTS: Host[] = [
     hasRouter: true,
     hasBundler: true,
   },
+  { name: "Quarto", post: "quarto/index.qmd", build: `${QUARTO} render index.qmd` },
   { name: "reveal.js", post: "reveal/index.html", build: "cp -r ../../node_modules/reveal.js/dist ." },
   {
     name: "VitePress",
@@ -155,6 +159,10 @@ async function layoutShift(page: Page, host: Host, url: string): Promise<number>
 
 for (const host of HOSTS) {
   test(`figures work when pasted into ${host.name}`, async ({ page }, testInfo) => {
+    if (host.name === "Quarto" && !QUARTO) {
+      console.log("Quarto was skipped: it is not on the PATH, and could not be installed from conda-forge.");
+      test.skip();
+    }
     const cwd = await paste(page, host);
     const url = await serveFolder(page, join(cwd, host.out ?? ""));
     if (host.hasBundler) unpackPackage(join(ROOT, "built"));

@@ -25,6 +25,9 @@ keyword_enum! {
         Moodle = "Moodle",
         /// A Next.js page. It uses JSX, where a custom element needs a type declaration.
         Next = "Next.js with TypeScript",
+        /// A Quarto document. Its `embed-resources` would inline the script, which then cannot find
+        /// its other files, so the snippet marks the script as external.
+        Quarto = "Quarto",
         /// A reveal.js slide.
         Reveal = "reveal.js",
         /// A VitePress page. Vue rejects script tags and unknown elements there, so the snippet
@@ -48,6 +51,7 @@ impl Host {
             Host::Docusaurus => include_str!("templates/docusaurus.mdx"),
             Host::Hugo => include_str!("templates/hugo.md"),
             Host::Next => include_str!("templates/next.tsx"),
+            Host::Quarto => include_str!("templates/quarto.qmd"),
             Host::Reveal => include_str!("templates/reveal.html"),
             Host::VitePress => include_str!("templates/vitepress.md"),
             Host::Moodle | Host::Iframe => include_str!("templates/iframe.html"),
@@ -66,6 +70,7 @@ impl Host {
             | Host::Jekyll
             | Host::MdBook
             | Host::MkDocs
+            | Host::Quarto
             | Host::VitePress => "Paste it into your Markdown, with a blank line before and after.",
             Host::Hugo => "Paste it into your Markdown. Add the file below to your site once.",
             Host::Jupyter => "Paste it into a code cell, and run the cell.",
