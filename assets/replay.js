@@ -9,6 +9,12 @@ const queue = [];
 const recording = new AbortController();
 let isTyping = false;
 
+/** Saves an input for the app, and lets the page show that it is waiting. */
+function enqueue(replay) {
+  queue.push(replay);
+  root.dataset.queued = "";
+}
+
 /** Sets the part of the app's mode that the static HTML needs, so that it gives no answer away. */
 export function presetDisclosure(query) {
   const keys = new URLSearchParams(query);
@@ -19,6 +25,7 @@ export function presetDisclosure(query) {
 
 export function showWaiting(query) {
   container.classList.add("waiting");
+  container.classList.remove("previewed");
   presetDisclosure(query);
   container.querySelector(".strip").removeAttribute("data-tone");
   container.querySelector(".cap").textContent = "Loading your run …";
@@ -36,6 +43,7 @@ export function showFailure(error, html) {
   console.error(error);
   recording.abort();
   container.classList.remove("waiting", "previewed");
+  delete root.dataset.queued;
   container.innerHTML = html;
   container.querySelector(".run")?.toggleAttribute("inert", true);
   root.dataset.failed = "";
@@ -48,7 +56,7 @@ function recordDrag(event) {
   if (event.type === "pointerdown") draggedKey = event.target.dataset.handle;
   const key = draggedKey;
   if (key)
-    queue.push(() =>
+    enqueue(() =>
       container.querySelector(`.drag-handle[data-handle=${key}]`)?.dispatchEvent(new PointerEvent(event.type, event)),
     );
   if (!event.buttons) draggedKey = undefined;
@@ -66,7 +74,7 @@ const recorders = {
     const button = target.closest("#simulator button");
     if (!button) return;
     button.setAttribute("aria-busy", "true");
-    queue.push(() => {
+    enqueue(() => {
       button.removeAttribute("aria-busy");
       successor(button)?.click();
     });
@@ -75,7 +83,7 @@ const recorders = {
     isTyping = false;
     if (target.closest("#simulator :is(.sentence, .fencing)")) showWaiting(location.search);
     const { value, checked } = target;
-    queue.push(() => {
+    enqueue(() => {
       const control = successor(target);
       if (!control) return;
       Object.assign(control, { value, checked });
@@ -101,6 +109,7 @@ export async function start(mount) {
   // The app's effects add their listeners in a microtask.
   await null;
   container.classList.remove("waiting", "previewed");
+  delete root.dataset.queued;
   if (!focused.isConnected) {
     successor(focused)?.focus({ preventScroll: true });
     successor(focused)?.select?.();

@@ -11,6 +11,7 @@ import { basename, dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { gzipSync } from "node:zlib";
 import { build, transformSync } from "esbuild";
+import { packName } from "../assets/package/pack-name.mjs";
 
 // On Windows, Trunk passes a verbatim path such as \\?\C:\site, which esbuild cannot resolve.
 const staging = process.env.TRUNK_STAGING_DIR?.replace(/^\\\\\?\\UNC\\/, "\\\\").replace(/^\\\\\?\\/, "");
@@ -36,11 +37,11 @@ function write(folder, files) {
   }
 }
 
-/** Compresses files into packs. Each prerendered figure and each lazy chunk gets its own pack. */
+/** Compresses files into packs. */
 function pack(files) {
   const groups = {};
   for (const [name, bytes] of files) {
-    const group = /^split_(?!page|common|figure)|\.html$/.test(name) ? name.split(".")[0] : "program";
+    const group = packName(name);
     groups[group] ??= [];
     groups[group].push([name, bytes]);
   }

@@ -134,6 +134,8 @@ export interface Keys {
   "theme"?: "auto" | "light" | "dark";
   /** The controls that users of an embedded figure can see and change. */
   "controls"?: string | number;
+  /** Whether an embedded figure explains its headline with numbered steps and notes. */
+  "explanation"?: boolean | "on" | "off";
   /** A question that stops playback until it is answered: which value is stored, who holds the lock, or whether an update is lost. */
   "quiz"?: string | number;
   /** With `search`, the page searches for a fault that breaks the lock. The legacy value `lease` opens Check my lock with the run’s settings. */
@@ -152,9 +154,9 @@ export interface Keys {
   compare?: string;
   /** Sets several keys at once, in the same format as a simulator URL. Other attributes override it. */
   query?: string | number;
-  /** The name of the figure, used by screen readers and shown while it loads. Defaults to the service and scenario. */
+  /** The name of the figure, used by screen readers and shown while it loads. Defaults to the text of the link inside the element, or else to a list of its keys. */
   title?: string | number;
-  /** The minimum height, which is also the height while the figure loads. */
+  /** The minimum height, which is also the height while the figure loads. Defaults to 570. Snippets set `min-height` instead, which applies before the script has loaded. */
   height?: string | number;
   /** With `eager`, a figure that is not prerendered loads without waiting for the reader to scroll to it, so its diagram always appears in print. */
   loading?: string | number;

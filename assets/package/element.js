@@ -4,7 +4,9 @@ import { FIGURE } from "build:figure";
 import ALIASES from "../generated/aliases.json";
 import SWITCHES from "../generated/switches.json";
 import STYLE from "./element.css";
-import { isDark, watchTheme } from "./theme.js";
+import { APP_PACKS } from "./pack-name.mjs";
+import { detectTheme, watchTheme } from "./theme.js";
+import { defaultTitle } from "./title.js";
 
 // Every attribute is a query key, except global HTML attributes, framework attributes and our own.
 const isKey = (name) =>
@@ -88,7 +90,11 @@ class LockSimulator extends Base {
       ),
     );
     root.append(this.#notice, this.#container);
-    new MutationObserver(() => this.isConnected && this.#syncAttributes()).observe(this, { attributes: true });
+    new MutationObserver(() => this.isConnected && this.#syncAttributes()).observe(this, {
+      attributes: true,
+      childList: true,
+      subtree: true,
+    });
   }
 
   connectedCallback() {
@@ -147,7 +153,7 @@ class LockSimulator extends Base {
   }
 
   #sendTheme() {
-    this.#post("theme", { theme: isDark(this) ? "dark" : "light" });
+    this.#post("theme", detectTheme(this));
   }
 
   // Applies the current attribute values.
@@ -159,8 +165,9 @@ class LockSimulator extends Base {
       if (isKey(name)) query.set(canonical(name), attributeValue(canonical(name), value));
     // The legacy `embed` key would redirect the full simulator back to the figure.
     query.delete("embed");
-    const { service = "etcd", scenario = "pause" } = Object.fromEntries(query);
-    this.#caption.textContent = this.title || `Distributed lock simulator: ${service}, ${scenario}`;
+    // Hugo's shortcode gives every untitled figure the same link, which says less than the default.
+    const [linkText, fallback] = [this.querySelector("a")?.textContent ?? "", defaultTitle(query)];
+    this.#caption.textContent = this.title || (fallback.startsWith(linkText) ? fallback : linkText);
     this.#frame?.setAttribute("title", this.#caption.textContent);
     this.#link.href = `${this.#site}?${query}`;
 
@@ -196,7 +203,7 @@ class LockSimulator extends Base {
     if (type === "lock-simulator:pack") this.#sendPack(detail.name);
     if (type === "lock-simulator:key") this.#forwardKey(detail);
     const [, kind] = /^lock-simulator:(height|ready|change|answer|exercise|failure)$/.exec(type) ?? [];
-    if (kind === "ready") {
+    if (kind === "ready" || type === "lock-simulator:preview") {
       this.#container.dataset.state = "shown";
       this.#requestLoad();
     }
@@ -213,7 +220,7 @@ class LockSimulator extends Base {
   }
 
   async #sendPack(name) {
-    if (name === "program") await this.#loadRequested;
+    if (APP_PACKS.includes(name)) await this.#loadRequested;
     this.#post("pack", { name, pack: await this.#load(name).catch(() => {}) });
   }
 

@@ -1,6 +1,7 @@
 // Replaces `fetch` in a packed page and serves files from the packs.
 import { PACKS } from "build:packs";
 import { cached } from "./cached.js";
+import { APP_PACKS, packName } from "./pack-name.mjs";
 import { loadScript } from "./packs.js";
 
 const saved = JSON.parse(document.getElementById("packs")?.textContent ?? "null");
@@ -29,11 +30,15 @@ const unpack = cached(async (name) => {
   return { bytes: await new Response(stream).arrayBuffer(), ranges: pack.ranges };
 });
 
+/** Downloads the app without starting it. The core comes first, because another figure may wait for it. */
+export async function downloadApp() {
+  for (const name of APP_PACKS) await unpack(name);
+}
+
 export async function fetch(url) {
   const file = `${url}`.split("/").at(-1);
-  const [stem] = file.split(".");
-  const name = PACKS.includes(stem) ? stem : !file.endsWith(".html") && "program";
-  const pack = name && (await unpack(name));
+  const name = packName(file);
+  const pack = PACKS.includes(name) && (await unpack(name));
   const range = pack ? pack.ranges[file] : undefined;
   if (!range) return new Response(null, { status: 404 });
   return new Response(pack.bytes.slice(...range), {

@@ -1,5 +1,5 @@
 // Loads the app in a packed page.
-import init, { handle_message, load_components } from "../lock-simulator.js";
+import init, { handle_message, load_components, preview } from "../lock-simulator.js";
 
 /** A worker that loads its files from the packs. Falls back to the main thread if the CSP blocks workers. */
 class PackedWorker extends EventTarget {
@@ -45,11 +45,19 @@ async function sendFile(url, port) {
   );
 }
 
-/** Resolves to the function that mounts the components. */
-export async function load() {
-  const [loaded, worker] = await Promise.all([
-    init().then(load_components),
-    fetch("worker.js").then((it) => it.text()),
+/**
+ * Resolves to the function that mounts the components. While they are downloading, `onCore` receives
+ * the function that paints a preview.
+ */
+export async function load(onCore) {
+  // The core gets all the bandwidth first.
+  const core = await fetch("lock-simulator_bg.wasm");
+  const [worker, loaded] = await Promise.all([
+    fetch("worker.js").then((response) => response.text()),
+    init({ module_or_path: core }).then(() => {
+      onCore?.(preview);
+      return load_components();
+    }),
   ]);
   const script = URL.createObjectURL(new Blob([worker], { type: "text/javascript" }));
   return () => loaded.mount(() => new PackedWorker(script));

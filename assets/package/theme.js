@@ -3,17 +3,25 @@
 const DARK = "(prefers-color-scheme: dark)";
 let context;
 
-export function isDark(element) {
+/** Returns the `theme`, and the `background` as 0xRRGGBB if the theme's colors are legible on it. */
+export function detectTheme(element) {
   context ??= document.createElement("canvas").getContext("2d", { willReadFrequently: true });
   for (let ancestor = element; ancestor; ancestor = ancestor.parentElement ?? ancestor.getRootNode().host) {
     context.clearRect(0, 0, 1, 1);
     context.fillStyle = getComputedStyle(ancestor).backgroundColor;
     context.fillRect(0, 0, 1, 1);
     const [red, green, blue, alpha] = context.getImageData(0, 0, 1, 1).data;
-    if (alpha > 127) return red * 0.3 + green * 0.6 + blue * 0.1 < 128;
+    if (alpha < 128) continue;
+    const brightness = red * 0.3 + green * 0.6 + blue * 0.1;
+    const isLegible = brightness <= 56 || brightness >= 230;
+    return {
+      theme: brightness < 128 ? "dark" : "light",
+      background: isLegible ? (red << 16) | (green << 8) | blue : undefined,
+    };
   }
   const { colorScheme } = getComputedStyle(document.documentElement);
-  return colorScheme.includes("dark") && (matchMedia(DARK).matches || !colorScheme.includes("light"));
+  const isDark = colorScheme.includes("dark") && (matchMedia(DARK).matches || !colorScheme.includes("light"));
+  return { theme: isDark ? "dark" : "light" };
 }
 
 /** Calls `callback` whenever the theme may have changed, until `signal` is aborted. */

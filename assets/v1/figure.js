@@ -1,11 +1,17 @@
 // Runs a figure in an iframe, in the custom element's frame, or as a standalone file. It accepts
 // commands from the host page and reports its height and events back.
+import { downloadApp } from "../package/fetch.js";
 import { load as loadApp } from "../package/program.js";
-import { firstInteraction, presetDisclosure, showFailure, showWaiting, start } from "../replay.js";
+import { defaultTitle } from "../package/title.js";
+import { firstInteraction, presetDisclosure, showFailure, showPreview, showWaiting, start } from "../replay.js";
 import { loadPrerendered } from "./prerendered.js";
+
+/** How long a prerendered figure is in view before the app loads, so that scrolling past it loads nothing. */
+const DWELL_MS = 300;
 
 const root = document.documentElement;
 const container = document.getElementById("simulator");
+const savedRun = document.querySelector("meta[name=run]");
 const isInElement = "element" in root.dataset || location.hash === "#element";
 
 // In a frame, the host page provides the heading and the main landmark.
@@ -19,24 +25,43 @@ const notify = (name, detail) => {
 };
 
 // A frame cannot detect the host page's theme, so the custom element sends it.
-let hostTheme;
+let host = {};
 function applyTheme() {
-  const themes = [new URLSearchParams(container.dataset.figure).get("theme"), hostTheme];
-  const theme = themes.find((it) => it === "light" || it === "dark");
+  const themes = [new URLSearchParams(container.dataset.figure).get("theme"), host.theme];
+  const theme = themes.find((name) => name === "light" || name === "dark");
   if (theme) root.dataset.theme = theme;
+  // Labels hide the lines behind them with the background color, so transparency would not do.
+  if (theme === host.theme && Number.isInteger(host.background)) {
+    root.dataset.background = host.background;
+    root.style.setProperty("--host", `#${host.background.toString(16).padStart(6, "0")}`);
+  } else delete root.dataset.background;
   dispatchEvent(new Event("lock-simulator:theme"));
 }
 
 let height;
+let isDragging = false;
 function reportHeight() {
   const now = Math.ceil(root.getBoundingClientRect().height);
+  // The host page moves only for the result of a reader's action, not for the states on the way.
+  const isInterim =
+    isDragging || (container.matches(":empty, .waiting:not(.previewed)") && !("failed" in root.dataset));
   // A hidden slide has no size, and in print the figure scales to fit its frame.
-  if (innerWidth && now !== height && !matchMedia("print").matches) {
+  if (innerWidth && now !== height && !isInterim && !matchMedia("print").matches) {
     height = now;
     notify("height", { height });
   }
 }
+for (const type of ["pointerdown", "pointerup", "pointercancel"])
+  addEventListener(
+    type,
+    ({ target }) => {
+      isDragging = type === "pointerdown" && /** @type {Element} */ (target).matches("[data-handle]");
+      setTimeout(reportHeight);
+    },
+    true,
+  );
 
+let isReady = false;
 let reported = {};
 function reportChanges() {
   const {
@@ -50,7 +75,8 @@ function reportChanges() {
   reportHeight();
   if (reported.hasFailed && !before.hasFailed) notify("failure");
   if (shown === undefined) return;
-  if (before.shown === undefined) notify("ready");
+  if (!isReady) notify("ready");
+  isReady = true;
   if (answer && answer !== before.answer) notify("answer", JSON.parse(answer));
   if (exercise && exercise !== before.exercise) notify("exercise", JSON.parse(exercise));
   if (shown !== before.shown || headline !== before.headline) notify("change", { query: shown, headline });
@@ -59,10 +85,23 @@ function reportChanges() {
 let loading;
 let isRunning = false;
 
+/** The core's function that paints the run, once it has loaded. */
+let preview;
+function updatePreview() {
+  if (preview) showPreview(preview);
+  if (!container.matches(".previewed")) return;
+  reportHeight();
+  if (isInElement) notify("preview");
+}
+
 async function load() {
   try {
+    const mount = await loadApp((paint) => {
+      preview = paint;
+      updatePreview();
+    });
     // A prerendered figure has no panels, so their styles come with the app.
-    const [styles, mount] = await Promise.all([fetch("../figure-tools.css"), loadApp()]);
+    const styles = await fetch("../figure-tools.css");
     document.head.append(Object.assign(document.createElement("style"), { textContent: await styles.text() }));
     await start(mount);
     isRunning = true;
@@ -72,6 +111,15 @@ async function load() {
   }
 }
 const ensureLoaded = () => (loading ??= load());
+
+// The app loads once the figure has been in view, so that it responds to the first tap. The reader has
+// not asked for that, so a failed download stays silent.
+let dwellTimer;
+const inViewLoader = new IntersectionObserver((entries) => {
+  clearTimeout(dwellTimer);
+  if (entries.at(-1).isIntersecting)
+    dwellTimer = setTimeout(() => downloadApp().then(ensureLoaded, () => {}), DWELL_MS);
+});
 
 /** Forwards a command to `src/app/figure/commands.rs`. */
 async function command(name, argument = "") {
@@ -92,9 +140,14 @@ async function show(query) {
   if (figure) {
     container.replaceChildren(figure);
     presetDisclosure(query);
-    container.classList.remove("waiting");
+    container.classList.remove("waiting", "previewed");
+    if (!(/** @type {any} */ (navigator).connection?.saveData)) inViewLoader.observe(container);
   } else {
+    container.replaceChildren(document.querySelector("template").content.cloneNode(true));
     showWaiting(query);
+    // An iframe cannot read its own title, so its snippet repeats that as the name.
+    container.querySelector(".cap").textContent = savedRun ? document.title : window.name || defaultTitle(query);
+    updatePreview();
     ensureLoaded();
   }
 }
@@ -102,8 +155,9 @@ async function show(query) {
 addEventListener("message", ({ source, data }) => {
   if (source !== parent) return;
   if (data?.type === "lock-simulator:theme") {
-    hostTheme = data.theme;
+    host = data;
     applyTheme();
+    updatePreview();
   }
   if (data?.type !== "lock-simulator:command" || !isInElement) return;
   if (data.name === "show") show(String(data.argument));
@@ -137,6 +191,8 @@ new MutationObserver(() => setTimeout(reportChanges)).observe(container, {
 new MutationObserver(reportChanges).observe(root, { attributeFilter: ["data-failed"] });
 new ResizeObserver(reportHeight).observe(root);
 firstInteraction().then(ensureLoaded);
+// The numbers of a preview are not fields yet, so a tap on one says why nothing happens.
+container.addEventListener("click", () => container.matches(".previewed") && root.toggleAttribute("data-queued", true));
 
 if (isInElement) {
   // The element's frame inherits the host page's content security policy. If the policy blocks
@@ -145,9 +201,7 @@ if (isInElement) {
   new WebAssembly.Module(Uint8Array.of(0, 97, 115, 109, 1, 0, 0, 0));
   if (document.styleSheets.length) notify("hello");
 } else {
-  const query = new URLSearchParams(
-    document.querySelector("meta[name=run]")?.getAttribute("content") ?? location.search,
-  );
+  const query = new URLSearchParams(savedRun?.getAttribute("content") ?? location.search);
   query.delete("embed");
   show(`${query}`);
 }

@@ -1,12 +1,14 @@
-// Preset runs are prerendered, so a host page loads no WebAssembly until the user interacts with a figure.
+// Preset runs are prerendered, so they appear before any WebAssembly has loaded. `src/site/presets.rs` lists them.
 
 // The keys of a preset with their defaults, in the order in which the app serializes them.
 const DEFAULTS = {
   service: "etcd",
   scenario: "pause",
   storage: "any",
+  pause: "8",
   theme: "auto",
-  controls: undefined,
+  controls: "lease,pause",
+  explanation: "on",
   quiz: "none",
 };
 
@@ -26,17 +28,25 @@ async function useSlideDiagram(figure, file) {
 export async function loadPrerendered(query) {
   const given = [...new URLSearchParams(query)];
   const run = { ...DEFAULTS, ...Object.fromEntries(given) };
-  const { service, scenario, storage, theme, controls, quiz } = run;
+  const { service, scenario, storage, pause, theme, controls, explanation, quiz } = run;
   // Only the app can report an invalid query.
-  if (!given.every(([key, value]) => Object.hasOwn(DEFAULTS, key) && /^[a-z-]+$/.test(value))) return;
-  if (!["auto", "light", "dark"].includes(theme) || ![undefined, "none"].includes(controls)) return;
-  const variant = `${quiz}.${controls ? "readonly" : "editable"}`;
-  const response = await fetch(`${service}-${scenario}-${storage}.${variant}.html`);
+  if (
+    !given.every(
+      ([key, value]) => Object.hasOwn(DEFAULTS, key) && (key === "pause" ? /^\d+$/ : /^[a-z,-]+$/).test(value),
+    )
+  )
+    return;
+  if (!["auto", "light", "dark"].includes(theme) || !["on", "off"].includes(explanation) || storage.includes("-"))
+    return;
+  const name = [service, scenario, storage, pause !== DEFAULTS.pause && pause, explanation === "off" && explanation]
+    .filter(Boolean)
+    .join("-");
+  const variant = `${quiz}.${controls}.html`;
+  const response = await fetch(`${name}${quiz === "none" ? "" : "-quiz"}.${variant}`);
   if (!response.ok) return;
   const wrapper = Object.assign(document.createElement("div"), { innerHTML: await response.text() });
   const figure = /** @type {HTMLElement} */ (wrapper.firstElementChild);
-  if (innerWidth > MAX_COLUMN_WIDTH)
-    await useSlideDiagram(figure, `${service}-${scenario}-${storage}-slide.${variant}.html`);
+  if (innerWidth > MAX_COLUMN_WIDTH) await useSlideDiagram(figure, `${name}-slide.${variant}`);
   figure.dataset.shown = new URLSearchParams(
     Object.entries(run).filter(([key, value]) => value !== DEFAULTS[key]),
   ).toString();

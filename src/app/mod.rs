@@ -25,6 +25,8 @@ pub use lazy::entry::{Mount, handle_message, load_components};
 #[cfg(feature = "ssr")]
 use leptos::prelude::*;
 pub use preview::preview;
+#[cfg(feature = "ssr")]
+pub(crate) use simulator::EXPERIMENTS;
 use wasm_bindgen::JsCast as _;
 use web_sys::js_sys::Function;
 

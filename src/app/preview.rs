@@ -1,9 +1,12 @@
-//! Shows a preview of the run in the URL while the components are still loading.
+//! Shows a preview of the run of the page or a figure while the components are still loading.
 
-use locksim_params::{Query, ResolvedQuery};
+use locksim_model::StorageCheckKind;
+use locksim_params::{Query, ResolvedQuery, schema};
 use locksim_view::diagram::{HandleKind, Placement, Scene, SceneSpec, Theme};
-use locksim_view::text::{Verdict, premise, run_summary};
+use locksim_view::embed::{figure_sentence, other_settings};
+use locksim_view::text::{Verdict, fencing_note, premise, run_summary};
 use wasm_bindgen::JsCast as _;
+use web_sys::Element;
 
 use crate::app::browser::canvas::paint;
 use crate::app::browser::{self, find};
@@ -11,18 +14,21 @@ use crate::app::browser::{self, find};
 /// Renders the summary, diagram and verdict, and returns whether it succeeded. There is no preview
 /// for long runs, quizzes, exercises, presentations, or URLs with a playback position.
 pub fn preview() -> bool {
-    let query = Query::parse(&browser::query_string()).0;
+    let figure = find("#simulator").and_then(|root| root.get_attribute("data-figure"));
+    let placement = if figure.is_some() { Placement::Embedded } else { Placement::Page };
+    let query = Query::parse(&figure.unwrap_or_else(browser::query_string)).0;
     let view = query.view;
     let is_static_view =
         view.quiz.is_none() && view.time.is_zero() && !view.present && view.exercise == 0;
-    is_static_view && render_preview(&query).is_some()
+    is_static_view && render_preview(&query, placement).is_some()
 }
 
-fn render_preview(query: &ResolvedQuery) -> Option<()> {
-    let stage = find(".workbench .diagram")?;
+fn render_preview(query: &ResolvedQuery, placement: Placement) -> Option<()> {
+    let stage = find("#simulator .diagram")?;
     let width = f64::from(stage.client_width());
-    let scene = Scene::try_quick(SceneSpec::of(query), Placement::Page).filter(|_| width > 0.0)?;
-    let handles: &[_] = if scene.run.is_client_view { &[] } else { &HandleKind::ALL };
+    let scene = Scene::try_quick(SceneSpec::of(query), placement).filter(|_| width > 0.0)?;
+    let is_figure = placement == Placement::Embedded;
+    let handles: &[_] = if is_figure || scene.run.is_client_view { &[] } else { &HandleKind::ALL };
     let diagram = scene.marked_diagram(handles, width);
 
     let canvas = stage.owner_document()?.create_element("canvas").ok()?;
@@ -33,8 +39,12 @@ fn render_preview(query: &ResolvedQuery) -> Option<()> {
     paint(canvas.unchecked_ref(), (diagram.width, diagram.height), &diagram.shapes, theme, ratio);
     stage.replace_children_with_node_1(&canvas);
 
-    find("#simulator .intro")?.set_text_content(Some(&premise(scene.run.setup())));
-    find("#simulator .sentence")?.set_text_content(Some(&run_summary(&scene.run)));
+    if is_figure {
+        render_figure_sentence(query, &scene)?;
+    } else {
+        find("#simulator .intro")?.set_text_content(Some(&premise(scene.run.setup())));
+        find("#simulator .sentence")?.set_text_content(Some(&run_summary(&scene.run)));
+    }
     find("#simulator .cap")?.set_text_content(Some(&scene.title()));
     render_reason(&scene.verdict)?;
     let strip = find("#simulator .strip")?;
@@ -44,25 +54,45 @@ fn render_preview(query: &ResolvedQuery) -> Option<()> {
     }
 }
 
+/// Writes the sentence as plain text, and sets up the Fencing switch.
+fn render_figure_sentence(query: &ResolvedQuery, scene: &Scene) -> Option<()> {
+    let (sentence, controls) = (find("#simulator .sentence")?, query.view.controls);
+    sentence.set_text_content(Some(&figure_sentence(&scene.run, controls)));
+    append(&sentence, "small", &other_settings(query))?;
+    let has_switch = controls.offers(schema::STORAGE.name) && !scene.run.is_client_view;
+    let params = query.run().params();
+    find(".fencing > span")?.set_text_content(Some(&fencing_note(params)));
+    for (selector, attribute, is_set) in [
+        (".fencing", "hidden", !has_switch),
+        (".fencing input", "checked", params.storage == StorageCheckKind::Fencing),
+        (".fencing input", "disabled", !scene.run.setup().profile().has_tokens),
+    ] {
+        find(selector)?.toggle_attribute_with_force(attribute, is_set).ok()?;
+    }
+    Some(())
+}
+
 /// Writes the steps and the notes as the components do.
 fn render_reason(verdict: &Verdict) -> Option<()> {
     if verdict.steps.is_empty() {
         find("#simulator .explanation")?.set_text_content(Some(&verdict.reason()));
         return Some(());
     }
-    let append = |parent: &web_sys::Element, tag: &str, text: &str| {
-        let child = parent.owner_document()?.create_element(tag).ok()?;
-        child.set_text_content(Some(text));
-        parent.append_child(&child).ok().map(|_| child)
-    };
     let reason = find("#simulator .reason")?;
     reason.set_text_content(None);
     let list = append(&reason, "ol", "")?;
-    for step in &verdict.steps {
-        append(&append(&list, "li", "")?, "span", &step.text)?;
+    for (number, step) in (1_usize..).zip(&verdict.steps) {
+        let button = append(&append(&list, "li", "")?, "button", &step.text)?;
+        button.set_attribute("data-id", &format!("step-{number}")).ok()?;
     }
     if !verdict.notes.is_empty() {
         append(&reason, "p", &verdict.notes.join(" "))?;
     }
     Some(())
+}
+
+fn append(parent: &Element, tag: &str, text: &str) -> Option<Element> {
+    let child = parent.owner_document()?.create_element(tag).ok()?;
+    child.set_text_content(Some(text));
+    parent.append_child(&child).ok().map(|_| child)
 }

@@ -20,12 +20,12 @@ pub const ATTRIBUTES: [Attribute; 4] = [
     Attribute {
         name: "title",
         values: "text",
-        description: "The name of the figure, used by screen readers and shown while it loads. Defaults to the service and scenario.",
+        description: "The name of the figure, used by screen readers and shown while it loads. Defaults to the text of the link inside the element, or else to a list of its keys.",
     },
     Attribute {
         name: "height",
         values: "pixels",
-        description: "The minimum height, which is also the height while the figure loads.",
+        description: "The minimum height, which is also the height while the figure loads. Defaults to 570. Snippets set `min-height` instead, which applies before the script has loaded.",
     },
     Attribute {
         name: "loading",

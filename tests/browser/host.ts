@@ -14,8 +14,12 @@ export const SCRIPT = '<script src="https://your.host/locks/v1/embed.js" async><
 
 /** Matches the URL of any pack. */
 export const PACK = /\/packs-\w+\//;
-/** Matches the URL of the pack that contains the app. */
-export const APP_PACK = /\/packs-\w+\/program\.js/;
+/** Matches the URLs of the two packs that contain the app. */
+export const APP_PACK = /\/packs-\w+\/(core|components)\.js/;
+
+/** Makes the browser ask sites to save data, so that a prerendered figure waits for a tap. */
+export const saveData = (page: Page) =>
+  page.addInitScript(() => Object.defineProperty(navigator, "connection", { value: { saveData: true } }));
 
 /** An event from a figure: the element's id, the event name without its prefix, and the detail. */
 type FigureEvent = [id: string, name: string, detail: Record<string, unknown>];
@@ -80,7 +84,7 @@ export class Figure {
   /** Starts the app by clicking the figure. */
   async activate() {
     await this.caption.click();
-    await expect(this.content.locator("canvas")).toBeVisible();
+    await expect(this.content.locator("[data-shown] canvas")).toBeVisible();
   }
 
   /** Waits until the frame's height matches its content. */

@@ -4,7 +4,8 @@
 //
 // "link" is the time from opening a shared link until its diagram and verdict appear, and
 // "controls" is the time until its controls work. "tap" is the time from the first tap on Play,
-// after a few seconds of reading, until playback starts. The "task" rows are the longest tasks for
+// after a few seconds of reading, until playback starts. The "figure" rows measure "link" and "tap"
+// for an embedded figure. The "task" rows are the longest tasks for
 // two expensive runs, without throttling. Set CHROMIUM to use a different Chromium binary.
 
 import { once } from "node:events";
@@ -81,6 +82,14 @@ const BENCHMARKS = {
   },
   async tap(page, url) {
     await openThrottled(page, url, ["#simulator .strip", "Skip to the end"]);
+    await page.waitForTimeout(READING_MS);
+    await page.tap("#simulator .play");
+  },
+  figure: (page, url) =>
+    openThrottled(page, `${url}v1/?pause=2`, ["#simulator:has(canvas) .strip", "Nothing is lost."]),
+  async "tap on a figure"(page, url) {
+    await openThrottled(page, `${url}v1/`, [".strip:has(.play[aria-label=Pause])", ""]);
+    await page.waitForSelector("#simulator .play");
     await page.waitForTimeout(READING_MS);
     await page.tap("#simulator .play");
   },

@@ -1,7 +1,7 @@
 //! Paints shapes on a canvas, and tracks the color theme.
 
 use leptos::prelude::*;
-use locksim_view::diagram::{self, Shape, Theme};
+use locksim_view::diagram::{self, ColorRole, Rgb, Shape, Theme};
 use plotters_canvas::CanvasBackend;
 use wasm_bindgen::JsCast as _;
 
@@ -10,12 +10,8 @@ use super::{dark_scheme_query, is_dark, listen};
 /// Returns a signal with the page's current theme, light or dark.
 pub fn use_theme() -> Signal<Theme> {
     let dark = RwSignal::new(is_dark());
-    let update = move || {
-        let current = is_dark();
-        if dark.get_untracked() != current {
-            dark.set(current);
-        }
-    };
+    // This also notifies if only the background of the host page has changed.
+    let update = move || dark.set(is_dark());
     Effect::new(move || {
         // The theme can be changed by a URL parameter, or by the page that embeds the figure.
         let listener = window_event_listener_untyped("lock-simulator:theme", move |_| update());
@@ -49,8 +45,18 @@ pub fn paint(
     // Shape coordinates are scaled up by `SUBPIXEL_SCALE`.
     let scale = ratio / diagram::SUBPIXEL_SCALE;
     let _ = context.scale(scale, scale);
+    // A dark page prints in the light theme, and without its background.
+    let background = host_background().filter(|_| is_dark() == (theme == Theme::Dark));
+    let color = |role: ColorRole| {
+        background.map_or_else(|| role.color(theme), |host| role.color_on(host, theme))
+    };
     if let Some(mut backend) = CanvasBackend::with_canvas_object(canvas.clone()) {
         // If painting fails, the canvas stays empty, and the caption still describes the run.
-        let _ = diagram::paint(shapes, &|role| role.color(theme), &mut backend);
+        let _ = diagram::paint(shapes, &color, &mut backend);
     }
+}
+
+/// Returns the color that `assets/v1/figure.js` has taken from the host page, if any.
+fn host_background() -> Option<Rgb> {
+    document().document_element()?.get_attribute("data-background")?.parse().ok().map(Rgb::from_hex)
 }

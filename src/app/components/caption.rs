@@ -37,12 +37,10 @@ pub fn Caption(
 ) -> impl IntoView {
     let (url, run, player) = (use_url(), use_run(), use_player());
     let (quiz, timeline, mode) = (use_quiz(), use_timeline(), use_mode());
-    let shows_whole_run = move || !mode.get().is_in_playback();
-    let explanation = move || match (quiz.answered(), takeaway.get()) {
+    let note = move || match (quiz.answered(), takeaway.get()) {
         _ if run.is_pending() => String::new(),
         (Some((question, answer)), None) => feedback(&question.puzzle, answer),
         (Some(_), Some(takeaway)) => takeaway,
-        _ if !shows_whole_run() => String::new(),
         (None, takeaway) if !mode.get().is_asking() => {
             let plain = || Some(verdict(run, player)).filter(|verdict| verdict.steps.is_empty());
             takeaway.or_else(|| Some(plain()?.reason())).unwrap_or_default()
@@ -56,6 +54,16 @@ pub fn Caption(
         }
         _ => String::new(),
     };
+    let explanation = move || {
+        let is_shown = !mode.get().is_in_playback() || quiz.answered().is_some();
+        if is_shown { note() } else { String::new() }
+    };
+    let at_rest = Signal::derive(move || match quiz.open_question() {
+        Some(question) => CaptionText { headline: question.playhead.caption.clone(), note: note() },
+        // The feedback has a row of its own.
+        None if mode.get().is_quiz() => CaptionText::headline(title(run, player)),
+        None => CaptionText { headline: title(run, player), note: note() },
+    });
     let explained = Memo::new(move |_| {
         let has_other_text = mode.get().is_quiz() || takeaway.get().is_some();
         (!run.is_pending() && !has_other_text)
@@ -69,11 +77,47 @@ pub fn Caption(
                 <p class="cap">{move || caption_text(run, player, timeline)}</p>
                 <p class="explanation">{explanation}</p>
             </div>
+            <CaptionSpace at_rest />
             <Reason verdict=explained />
             <div class="actions"><Answers /><NextButton /></div>
             {children.map(|children| children())}
         </div>
     }
+}
+
+/// The text beside the Play button.
+#[derive(Clone, PartialEq)]
+pub struct CaptionText {
+    pub headline: String,
+    /// The smaller text below the headline. May be empty.
+    pub note: String,
+}
+
+impl CaptionText {
+    /// Creates a text without a note.
+    pub fn headline(headline: String) -> CaptionText {
+        CaptionText { headline, note: String::new() }
+    }
+}
+
+/// Invisible copies of every text that the caption of a figure can have. They lie behind the caption,
+/// so it is as tall as the tallest of them, and playback does not move the host page.
+#[component]
+pub fn CaptionSpace(
+    /// The text while the whole run or a question is displayed.
+    at_rest: Signal<CaptionText>,
+) -> impl IntoView {
+    let run = use_run();
+    let copies = move || {
+        let copy = |text: &String| view! { <p data-caption=text.clone()></p> };
+        run.scene().captions().map(copy).collect_view()
+    };
+    (use_url().place() == Placement::Embedded).then(|| view! {
+        <div class="caption-space">
+            <p data-title=move || at_rest.get().headline data-note=move || at_rest.get().note></p>
+            {copies}
+        </div>
+    })
 }
 
 /// Returns the caption for the current playback position, or the verdict's title if the whole run
@@ -82,11 +126,12 @@ pub fn caption_text(run: RunState, player: PlayerState, timeline: TimelineState)
     match (run.status(), &timeline.frame().playhead) {
         (Some(status), _) => status.into(),
         (None, Some(playhead)) => playhead.caption.clone(),
-        (None, None) => player
-            .progress()
-            .verdict_override
-            .map_or_else(|| run.scene().title(), |verdict| verdict.title),
+        (None, None) => title(run, player),
     }
+}
+
+fn title(run: RunState, player: PlayerState) -> String {
+    player.progress().verdict_override.map_or_else(|| run.scene().title(), |verdict| verdict.title)
 }
 
 /// Returns the name of the caption's tone, or `None` if it is neutral.
@@ -110,9 +155,11 @@ fn verdict(run: RunState, player: PlayerState) -> Verdict {
 fn Answers() -> impl IntoView {
     let (run, quiz) = (use_run(), use_quiz());
     let (navigator, mode) = (use_navigator(), use_mode());
+    let is_figure = use_url().place() == Placement::Embedded;
     let given = move || quiz.answered().map(|(_, answer)| answer);
     let puzzle = Memo::new(move |_| {
-        let is_due = given().is_some() || !mode.get().is_in_playback();
+        // A figure keeps their space during playback.
+        let is_due = given().is_some() || is_figure || !mode.get().is_in_playback();
         Some(quiz.question().filter(|_| is_due && !run.is_pending())?.puzzle.clone())
     });
     move || {

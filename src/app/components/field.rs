@@ -27,7 +27,7 @@ pub fn Switch(
 ) -> impl IntoView {
     view! {
         <label class="switch">
-            <input type="checkbox" role="switch" data-id=label aria-describedby=described_by prop:checked=is_on disabled=is_disabled on:change:target=move |event| on_change.run(event.target().checked()) />
+            <input type="checkbox" role="switch" data-id=label aria-describedby=described_by checked=is_on.get_untracked() prop:checked=is_on disabled=is_disabled on:change:target=move |event| on_change.run(event.target().checked()) />
             {label}
         </label>
     }

@@ -6,12 +6,11 @@ use locksim_model::{ServiceKind, StorageCheckKind, WorkloadKind};
 use locksim_params::presets::UserChoice;
 use locksim_params::{Key, Keyword, Resolved, Scenario, schema};
 use locksim_view::diagram::Placement;
-use locksim_view::embed::inline_settings;
+use locksim_view::embed::{has_full_sentence, other_settings};
 use locksim_view::text::{
-    describe_non_defaults_beside_code, describe_options_except, describe_storage_check,
-    duration_preposition, duration_suffix, fencing_note, granted_lease_suffix,
-    scenario_option_label, scenario_suffix, service_name, short_scenario_suffix, workload_clause,
-    workload_name,
+    SWITCH_STATES, describe_options_except, describe_storage_check, duration_preposition,
+    duration_suffix, fencing_note, granted_lease_suffix, scenario_option_label, scenario_suffix,
+    service_name, short_scenario_suffix, workload_clause, workload_name,
 };
 
 use super::field::{NumberField, Switch, set_key};
@@ -23,8 +22,8 @@ use crate::app::state::url::Change;
 #[component]
 pub fn Sentence() -> impl IntoView {
     let (url, run, mode) = (use_url(), use_run(), use_mode());
-    let is_full = [&schema::SERVICE, &schema::SCENARIO, &schema::STORAGE];
-    let is_full = is_full.iter().any(|key| url.offers(key.name));
+    let is_full =
+        url.place() == Placement::Page || has_full_sentence(url.query_untracked().view.controls);
     // Any other change of the mode must not recreate a field that the user is typing in.
     let is_client_view = Memo::new(move |_| mode.get().is_client_view());
     move || match is_client_view.get() {
@@ -38,10 +37,6 @@ pub fn Sentence() -> impl IntoView {
         false => EitherOf3::C(view! { <ShortSentence /> }),
     }
 }
-
-/// The storage checks that the Fencing switch and the storage lane show without further words.
-const SWITCH_STATES: &[StorageCheckKind] =
-    &[StorageCheckKind::Unchecked, StorageCheckKind::Fencing];
 
 /// The switch for fencing tokens, which replace any other storage check.
 #[component]
@@ -74,9 +69,10 @@ pub fn WorkloadSelect() -> impl IntoView {
 fn OtherSettings() -> impl IntoView {
     let url = use_url();
     let text = move || match url.query() {
-        query if query.shows_map() => describe_non_defaults_beside_code(query.run()),
-        query if url.place() == Placement::Page => describe_options_except(query.run(), &[]),
-        query => describe_options_except(query.run(), &inline_settings(&query)),
+        query if url.place() == Placement::Page && !query.shows_map() => {
+            describe_options_except(query.run(), &[])
+        }
+        query => other_settings(&query),
     };
     view! { <small>{text}</small> }
 }
@@ -140,7 +136,8 @@ fn FullSentence() -> impl IntoView {
             <span class="w" hidden=move || !has_duration()>
                 {move || duration_preposition(&url.query().params)}<DurationInput key=&schema::PAUSE label="Fault duration in seconds" />
             </span>
-            {move || scenario_suffix(&url.run())}
+            // Prerendering would turn an empty string into a space.
+            {move || Some(scenario_suffix(&url.run())).filter(|suffix| !suffix.is_empty())}
             <span hidden=move || !url.run().setup().profile().has_lease()>
                 {before_lease}
                 <span class="w">"The lease is "<DurationInput key=&schema::LEASE label="Lease duration in seconds" /></span>

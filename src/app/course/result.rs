@@ -6,7 +6,7 @@ use leptos::prelude::*;
 use locksim_params::ResolvedQuery;
 use locksim_view::course::{Exercise, Grade, Grading};
 
-use crate::app::components::caption::PlayButton;
+use crate::app::components::caption::{CaptionSpace, CaptionText, PlayButton};
 use crate::app::context::use_timeline;
 use crate::app::state::run::RunState;
 use crate::app::state::url::UrlState;
@@ -103,24 +103,28 @@ impl Grader {
 #[component]
 pub fn ResultStrip(grader: Grader, children: Children) -> impl IntoView {
     let timeline = use_timeline();
-    let text = Memo::new(move |_| match (&timeline.frame().playhead, grader.grade.get()) {
-        (Some(playhead), _) => (playhead.caption.clone(), String::new()),
-        (None, Some(grade)) => (grade.title, grade.reason),
-        (None, None) if grader.needs_search.get() => {
-            ("Searching for a counterexample …".into(), String::new())
+    let at_rest = Signal::derive(move || match grader.grade.get() {
+        Some(grade) => CaptionText { headline: grade.title, note: grade.reason },
+        None if grader.needs_search.get() => {
+            CaptionText::headline("Searching for a counterexample …".into())
         }
-        (None, None) => (PENDING_TEXT.into(), String::new()),
+        None => CaptionText::headline(PENDING_TEXT.into()),
+    });
+    let text = Memo::new(move |_| match &timeline.frame().playhead {
+        Some(playhead) => CaptionText::headline(playhead.caption.clone()),
+        None => at_rest.get(),
     });
     view! {
         <div class="strip">
             <PlayButton />
             <div class="caption-text" aria-live="polite">
-                <p class="cap">{move || text.get().0}</p>
-                <p class="explanation">{move || text.get().1}</p>
+                <p class="cap">{move || text.get().headline}</p>
+                <p class="explanation">{move || text.get().note}</p>
                 <Show when=move || grader.grade.read().is_none() && grader.needs_search.get()>
                     <progress max="1" prop:value=grader.progress aria-label="Search progress"></progress>
                 </Show>
             </div>
+            <CaptionSpace at_rest />
             <div class="actions">{children()}</div>
         </div>
     }

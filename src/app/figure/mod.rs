@@ -57,7 +57,7 @@ pub fn Figure(
                 <div class="stage">
                     <MapPanel />
                     <RunView controls=Controls().into_any()>
-                        <Caption><ResetButton host_query /><SimulatorLink /></Caption>
+                        <Caption><ResetButton host_query /><SkipButton /><SimulatorLink /></Caption>
                     </RunView>
                 </div>
                 <FigureToolbar />
@@ -89,7 +89,23 @@ fn ResetButton(host_query: ReadSignal<String>) -> impl IntoView {
         browser::focus(".play");
     };
     view! {
-        <button class="txt reset" hidden=move || url.query().print() == original.get() on:click=reset>"Reset"</button>
+        <button class="txt reset" disabled=move || url.query().print() == original.get() on:click=reset>"Reset"</button>
+    }
+}
+
+/// The button that ends playback. It is an icon, so that it fits beside the caption.
+#[component]
+fn SkipButton() -> impl IntoView {
+    let (player, mode) = (use_player(), use_mode());
+    Effect::new(move || {
+        if !mode.get().is_in_playback() && browser::find(".skip-icon:focus").is_some() {
+            browser::focus_in_place(".play");
+        }
+    });
+    view! {
+        <button class="skip-icon" aria-label="Skip to the end" title="Skip to the end" on:click=move |_| player.show_whole_run()>
+            <svg viewBox="0 0 20 20" aria-hidden="true"><path d="M4 4l9 6-9 6zM16 3v14"></path></svg>
+        </button>
     }
 }
 

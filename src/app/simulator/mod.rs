@@ -25,7 +25,7 @@ use crate::app::tasks::requests::FollowUpRequest;
 use crate::app::tasks::worker::Response;
 
 /// The label and the query string of each of the four runs to try first.
-const EXPERIMENTS: [(&str, &str); 4] = [
+pub const EXPERIMENTS: [(&str, &str); 4] = [
     ("Long pause", ""),
     ("With fencing", "storage=fencing"),
     ("Short pause", "pause=3"),

@@ -6,6 +6,7 @@ use locksim_model::{Duration, StorageCheckKind};
 use locksim_params::presets::{ChoiceTracker, UserChoice};
 use locksim_params::{
     Controls, EditSequence, KEYS, Key, Notice, Params, Query, Resolved, ResolvedQuery, ViewOptions,
+    schema,
 };
 use locksim_view::diagram::{HandleKind, Placement};
 use locksim_view::text::unsupported_reason;
@@ -110,7 +111,7 @@ impl UrlState {
         let controls = self.query_untracked().view.controls;
         match self.place {
             Placement::Page => true,
-            Placement::Embedded => controls.has(name) && !controls.is_locked(name),
+            Placement::Embedded => controls.offers(name),
             Placement::Lesson | Placement::Sidebar => false,
         }
     }
@@ -225,7 +226,8 @@ impl UrlState {
         // Warn the user if the new service does not support the current storage check. The
         // Fencing switch gives its own reason.
         if query.params.service != before.params.service
-            && query.params.storage != StorageCheckKind::Fencing
+            && !(query.params.storage == StorageCheckKind::Fencing
+                && self.offers(schema::STORAGE.name))
             && query.params.storage == before.params.storage
             && let Some(reason) = unsupported_reason(before.run().params().storage, &query.params)
         {

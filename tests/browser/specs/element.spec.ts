@@ -122,7 +122,7 @@ test("changing attributes updates the run without adding history entries", async
   });
   await expect(figure.caption).toHaveText("B’s write is safe.");
   await figure.waitUntilSized();
-  await expect(figure.frame).toHaveAttribute("title", "Distributed lock simulator: zookeeper, pause");
+  await expect(figure.frame).toHaveAttribute("title", "Distributed lock simulator: zookeeper, pause, storage fencing");
   await figure.element.evaluate((element) => element.setAttribute("title", "Another name"));
   await expect(figure.frame).toHaveAttribute("title", "Another name");
   await figure.activate();
@@ -203,7 +203,7 @@ test("an image that clobbers document.currentScript cannot change where scripts 
   await openHost(
     page,
     baseURL!,
-    `<img name="currentScript" src="data:,"> ${SCRIPT}<lock-simulator pause="3"></lock-simulator>`,
+    `<img name="currentScript" src="data:,"> ${SCRIPT}<lock-simulator pause="2"></lock-simulator>`,
   );
   await expect(new Figure(page).caption).toHaveText("Nothing is lost.");
 });
@@ -278,7 +278,7 @@ for (const width of [700, 360]) {
   });
 }
 
-test("a figure follows the host page's theme, including when it changes", async ({ page, baseURL }) => {
+test("a figure takes the host page's theme and background, including when they change", async ({ page, baseURL }) => {
   await page.emulateMedia({ colorScheme: "light" });
   const style = `<style>body { background: white; transition: background 0.2s } [data-theme=dark] body { background: #101418 }</style>`;
   await openHost(
@@ -291,7 +291,7 @@ test("a figure follows the host page's theme, including when it changes", async 
   await two.waitUntilReady();
   const background = (figure: Figure) =>
     figure.content.locator("body").evaluate((body) => getComputedStyle(body).backgroundColor);
-  const [light, dark] = ["rgb(255, 255, 255)", "rgb(20, 22, 26)"];
+  const [light, dark] = ["rgb(255, 255, 255)", "rgb(16, 20, 24)"];
   expect(await background(one)).toBe(light);
   await one.activate();
   const pixels = () => one.content.locator("canvas").evaluate((canvas: HTMLCanvasElement) => canvas.toDataURL());
@@ -299,6 +299,13 @@ test("a figure follows the host page's theme, including when it changes", async 
   await page.evaluate(() => (document.documentElement.dataset.theme = "dark"));
   await expect.poll(() => background(one)).toBe(dark);
   await expect.poll(pixels).not.toBe(before);
+  const onBlack = await pixels();
+  await page.evaluate(() => (document.body.style.background = "#333"));
+  await expect.poll(() => background(one)).toBe("rgb(51, 51, 51)");
+  await expect.poll(pixels).not.toBe(onBlack);
+  // The figure's colors would be illegible on a medium gray.
+  await page.evaluate(() => (document.body.style.background = "#666"));
+  await expect.poll(() => background(one)).toBe("rgb(20, 22, 26)");
   expect(await background(two)).toBe(light);
 });
 
@@ -313,13 +320,13 @@ for (const extra of [
     await openHost(page, baseURL!, `${SCRIPT}<lock-simulator service="zookeeper"></lock-simulator>`, policy);
     const figure = new Figure(page);
     await figure.waitUntilReady();
-    await figure.element.evaluate((element) => element.setAttribute("pause", "3"));
+    await figure.element.evaluate((element) => element.setAttribute("pause", "2"));
     await expect(figure.caption).toHaveText("Nothing is lost.");
   });
 }
 
 test("figures start in a sandboxed page with an opaque origin", async ({ page, baseURL }) => {
-  await openHost(page, baseURL!, `${SCRIPT}<lock-simulator pause="3"></lock-simulator>`, "sandbox allow-scripts");
+  await openHost(page, baseURL!, `${SCRIPT}<lock-simulator pause="2"></lock-simulator>`, "sandbox allow-scripts");
   const figure = new Figure(page);
   await figure.waitUntilReady();
   await expect(figure.caption).toHaveText("Nothing is lost.");
@@ -363,7 +370,7 @@ test("a figure that fails to load shows its name and a link, and retries when an
   await expect(figure.link).toHaveAttribute("href", `${baseURL}?storage=fencing`);
   expect(await axeViolations(page, "lock-simulator")).toEqual([]);
   await page.unroute(PACK);
-  await figure.element.evaluate((element) => element.setAttribute("pause", "3"));
+  await figure.element.evaluate((element) => element.setAttribute("pause", "2"));
   await figure.waitUntilReady();
   expect(await eventNames(page)).toEqual(["failure", "ready", "change"]);
 });
@@ -373,7 +380,7 @@ test("a figure does not show a stale run if the app fails to load", async ({ pag
   await openHost(page, baseURL!, `${SCRIPT}<lock-simulator></lock-simulator>`);
   const figure = new Figure(page);
   await figure.waitUntilReady();
-  await figure.element.evaluate((element) => element.setAttribute("pause", "3"));
+  await figure.element.evaluate((element) => element.setAttribute("pause", "2"));
   await expect(figure.content.getByText("The simulator did not start.")).toBeVisible();
   await expect(figure.content.locator(".diagram, .cap")).toHaveCount(0);
 });
@@ -382,7 +389,7 @@ test("offscreen prerendered and eager figures are printable, and lazy figures lo
   page,
   baseURL,
 }) => {
-  const figures = ['id="prerendered"', 'id="eager" pause="3" loading="eager"', 'id="lazy" pause="4"'].map(
+  const figures = ['id="prerendered"', 'id="eager" pause="2" loading="eager"', 'id="lazy" pause="4"'].map(
     (it) => `<lock-simulator ${it}></lock-simulator>`,
   );
   await openHost(page, baseURL!, `${SCRIPT}<div style="height: 9000px"></div>${figures.join("")}`);
@@ -403,7 +410,7 @@ test("offscreen prerendered and eager figures are printable, and lazy figures lo
 
 test("an unloaded figure prints only as tall as its name and link", async ({ page, baseURL }) => {
   await page.route(PACK, () => {});
-  await openHost(page, baseURL!, `${SCRIPT}<lock-simulator pause="3" height="900"></lock-simulator>`);
+  await openHost(page, baseURL!, `${SCRIPT}<lock-simulator pause="2" height="900"></lock-simulator>`);
   const figure = new Figure(page);
   await expect(figure.status).toBeVisible();
   expect(await figure.element.evaluate((element) => element.clientHeight)).toBe(900);

@@ -2,10 +2,11 @@ import { readFileSync } from "node:fs";
 // The embeddable figure page, opened directly.
 
 import { expect, type Page, test } from "@playwright/test";
+import { APP_PACK, saveData } from "../host";
 import { axeViolations, collectErrors, scrollsHorizontally } from "../simulator";
 
 const caption = (page: Page) => page.locator(".cap");
-const diagram = (page: Page) => page.locator(".diagram canvas");
+const diagram = (page: Page) => page.locator("[data-shown] canvas");
 
 /** Collects the names of the files that a page requests. */
 function collectRequestedFiles(page: Page): string[] {
@@ -14,7 +15,10 @@ function collectRequestedFiles(page: Page): string[] {
   return names;
 }
 
-test("a prerendered figure stays static until clicked, then starts without layout shift", async ({ page }) => {
+test("for a reader who saves data, a prerendered figure stays static until clicked, then starts without layout shift", async ({
+  page,
+}) => {
+  await saveData(page);
   const errors = collectErrors(page);
   const files = collectRequestedFiles(page);
   await page.setViewportSize({ width: 700, height: 600 });
@@ -23,7 +27,7 @@ test("a prerendered figure stays static until clicked, then starts without layou
   await page.mouse.move(100, 100);
   await page.mouse.wheel(0, 10);
   await page.waitForLoadState("networkidle");
-  expect(files).not.toContain("program.js");
+  expect(files).not.toContain("core.js");
   const captionTop = async () => (await page.locator(".strip").boundingBox())!.y;
   const before = await captionTop();
   await page.getByRole("button", { name: "Play" }).click();
@@ -37,16 +41,17 @@ test("a prerendered figure stays static until clicked, then starts without layou
 const RESERVED: Record<string, number> = JSON.parse(
   readFileSync(new URL("../generated/figure-heights.json", import.meta.url), "utf8"),
 );
-/** The height that the snippet of a quiz reserves. */
+/** The height within which a quiz shows its question and all answers. */
 const QUIZ_HEIGHT = 460;
 
 for (const width of [320, 360, 480, 620, 630, 700, 1080]) {
   test(`prerendered runs fit the height of their snippets at a width of ${width} px, before and after the app starts`, {
     tag: "@layout",
   }, async ({ page }) => {
+    await saveData(page);
     await page.setViewportSize({ width, height: 700 });
     const height = () => page.evaluate(() => Math.ceil(document.documentElement.getBoundingClientRect().height));
-    // Snippets are sized for 360 px and more. Below that, the summary takes one more line.
+    // Below 360 px, the summary takes one more line.
     const extra = width < 360 ? 20 : 0;
     for (const run of [
       "",
@@ -58,7 +63,7 @@ for (const width of [320, 360, 480, 620, 630, 700, 1080]) {
     ]) {
       await page.goto(`v1/?${run}`);
       await expect(caption(page)).not.toBeEmpty();
-      expect(await height(), run).toBeLessThanOrEqual((RESERVED[run] ?? QUIZ_HEIGHT) + extra);
+      expect(await height(), run).toBeLessThanOrEqual(RESERVED[run] ?? QUIZ_HEIGHT + extra);
       expect(await scrollsHorizontally(page), run).toBe(false);
     }
     await caption(page).click();
@@ -71,6 +76,7 @@ for (const width of [320, 360, 480, 620, 630, 700, 1080]) {
 test("a figure shows its explanation on a phone, shows the premise with a quiz, and fills a slide", async ({
   page,
 }) => {
+  await saveData(page);
   await page.setViewportSize({ width: 390, height: 500 });
   await page.goto("v1/");
   await expect(page.getByText("because storage checks nothing")).toBeVisible();
@@ -82,7 +88,7 @@ test("a figure shows its explanation on a phone, shows the premise with a quiz, 
 });
 
 test("a run that is not prerendered starts the app immediately", async ({ page }) => {
-  await page.goto("v1/?pause=3");
+  await page.goto("v1/?pause=2");
   await expect(diagram(page)).toBeVisible();
   await expect(caption(page)).toHaveText("Nothing is lost.");
 });
@@ -125,6 +131,7 @@ for (const pointer of ["mouse", "touch"]) {
     page,
     context,
   }) => {
+    await saveData(page);
     await page.setViewportSize({ width: 390, height: 600 });
     await page.goto("v1/");
     const { x, y } = (await page.locator("rect[data-handle=pause]:visible").boundingBox())!;
@@ -239,14 +246,14 @@ test("the arrow link opens the same run and quiz in the full simulator", async (
 });
 
 test("if the app fails to load, the prerendered figure remains and a button retries", async ({ page }) => {
-  await page.route("**/program.js", (route) => route.abort());
+  await page.route(APP_PACK, (route) => route.abort());
   await page.goto("v1/");
   await caption(page).click();
   await expect(page.getByText("The simulator did not start.")).toBeVisible();
   await expect(page.locator(".prerendered:visible svg")).toBeVisible();
-  await page.goto("v1/?pause=3");
+  await page.goto("v1/?pause=2");
   await expect(page.getByText("The simulator did not start.")).toBeVisible();
-  await page.unroute("**/program.js");
+  await page.unroute(APP_PACK);
   await page.getByRole("button", { name: "Try again" }).click();
   await expect(caption(page)).toHaveText("Nothing is lost.");
 });
@@ -255,6 +262,7 @@ for (const colorScheme of ["light", "dark"] as const) {
   test(`no axe violations in a figure when prerendered, with a quiz, or running, ${colorScheme} theme`, async ({
     page,
   }) => {
+    await saveData(page);
     await page.emulateMedia({ colorScheme });
     for (const query of ["", "quiz=stored"]) {
       await page.goto(`v1/?${query}`);

@@ -55,7 +55,7 @@ test("a standalone figure plays in a sandbox, accepts no code from the host page
   await openShare(page, "storage=fencing&pause=9");
   const name = (await save(page, "Standalone figure")).split("/").at(-1);
   const frame = (sandbox: string) => `<iframe src="${name}" sandbox="${sandbox}" width="600" height="500"></iframe>`;
-  const forge = `setInterval(() => frames[0].postMessage({ type: "lock-simulator:pack", name: "program", pack: {} }, "*"))`;
+  const forge = `setInterval(() => frames[0].postMessage({ type: "lock-simulator:pack", name: "core", pack: {} }, "*"))`;
   writeFileSync(testInfo.outputPath("index.html"), `${frame("allow-scripts")}${frame("")}<script>${forge}</script>`);
   await page.goto(await serveFolder(page, testInfo.outputDir));
   const [live, noScript] = [0, 1].map((index) => page.locator("iframe").nth(index).contentFrame());

@@ -2,7 +2,7 @@
 
 import { gzipSync } from "node:zlib";
 import { expect, type Page, type Response, test } from "@playwright/test";
-import { APP_PACK, eventNames, Figure, openHost, openShare, SCRIPT, serveFolder } from "../host";
+import { eventNames, Figure, openHost, SCRIPT, saveData, serveFolder } from "../host";
 import { DIST } from "../release";
 import { collectErrors } from "../simulator";
 
@@ -116,13 +116,13 @@ test("an invalid attribute shows a notice and cannot inject a script", async ({ 
 });
 
 /** Shows one figure per run, served without caching, and returns the responses. */
-async function showFigures(page: Page, site: string, runs: string[], policy = ""): Promise<Response[]> {
+async function showFigures(page: Page, site: string, runs: string[], policy = "", before = ""): Promise<Response[]> {
   const server = await serveFolder(page, DIST);
   const responses: Response[] = [];
   page.on("response", (it) => it.url().startsWith(server) && responses.push(it));
   await page.setViewportSize({ width: 700, height: 2600 });
   const figures = runs.map((run) => `<lock-simulator query="${run}"></lock-simulator>`).join("");
-  await openHost(page, site, `<script src="${server}v1/embed.js"></script>${figures}`, policy);
+  await openHost(page, site, `<script src="${server}v1/embed.js"></script>${before}${figures}`, policy);
   for (const index of runs.keys()) await new Figure(page, `lock-simulator >> nth=${index}`).waitUntilReady();
   return responses;
 }
@@ -135,10 +135,12 @@ for (const policy of ["", "sandbox allow-scripts"]) {
     const responses = await showFigures(
       page,
       baseURL!,
-      [1, 2, 3, 4, 5].map((pause) => `pause=${pause}&controls=next`),
+      [1, 2, 4, 5, 6].map((pause) => `pause=${pause}&controls=next`),
       policy,
     );
-    const expected = [/embed\.js/, APP_PACK, /split_advice\.js/].map((it) => expect.stringMatching(it));
+    const expected = [/embed\.js/, /core\.js/, /components\.js/, /split_advice\.js/].map((it) =>
+      expect.stringMatching(it),
+    );
     for (let nth = 0; nth < 5; nth++)
       await expect(new Figure(page, `lock-simulator >> nth=${nth}`).content.locator(".next-btn")).not.toContainText(
         "computing",
@@ -147,44 +149,25 @@ for (const policy of ["", "sandbox allow-scripts"]) {
   });
 }
 
-test("five prerendered figures download at most 60 kB", async ({ page, baseURL }) => {
-  const runs = [
-    "controls=none",
-    "storage=fencing&theme=dark",
-    "service=redis&quiz=stored",
-    "service=redlock",
-    "service=redlock&scenario=clock-jump",
-  ];
-  const bodies = await Promise.all((await showFigures(page, baseURL!, runs)).map((it) => it.body()));
-  const size = bodies.reduce((sum, body) => sum + gzipSync(body).length, 0);
-  console.log(`five prerendered figures: ${size} bytes`);
-  expect(size).toBeLessThanOrEqual(60_000);
-});
-
-for (const [run, scope] of [
-  ["", "everything"],
-  ["service=zookeeper&scenario=check-pause&storage=fencing", "the whole sentence"],
-  ["clients=4&check=on", "the numbers"],
-]) {
-  test(`the snippet reserves enough height for “${run}” when readers can change ${scope}`, { tag: "@layout" }, async ({
-    page,
-    baseURL,
-  }) => {
-    const snippet = await openShare(page, run, { "Readers can change": scope });
-    await openHost(page, baseURL!, snippet);
-    const figure = new Figure(page);
-    await figure.waitUntilReady();
-    await expect(figure.content.locator("canvas")).toBeVisible();
-    await expect(figure.content.locator(".next-btn")).not.toContainText("computing");
-    for (const width of [376, 650, 700, 1100]) {
-      await page.setViewportSize({ width, height: 900 });
-      await figure.waitUntilSized();
-      await expect
-        .poll(() => figure.element.evaluate((it) => it.clientHeight - parseInt(it.style.minHeight, 10)), `${width} px`)
-        .toBe(0);
-    }
+for (const reader of ["saves data", "has not scrolled to them"])
+  test(`five prerendered figures download at most 60 kB if the reader ${reader}`, async ({ page, baseURL }) => {
+    if (reader === "saves data") await saveData(page);
+    const spacer = reader === "saves data" ? "" : '<div style="height: 2700px"></div>';
+    const runs = [
+      "controls=none",
+      "storage=fencing&theme=dark",
+      "service=redis&quiz=stored",
+      "service=redlock",
+      "service=redlock&scenario=clock-jump",
+    ];
+    const responses = await showFigures(page, baseURL!, runs, "", spacer);
+    // A figure in view would start its download well within this time.
+    await page.waitForTimeout(1000);
+    const bodies = await Promise.all(responses.map((it) => it.body()));
+    const size = bodies.reduce((sum, body) => sum + gzipSync(body).length, 0);
+    console.log(`five prerendered figures: ${size} bytes`);
+    expect(size).toBeLessThanOrEqual(60_000);
   });
-}
 
 test("the guide's examples are live and use the site's URL", async ({ page, baseURL }) => {
   await page.goto("embedding.html");

@@ -57,6 +57,11 @@ impl Controls {
         control_bit(name).is_some_and(|bit| self.control_set().shown & bit != 0)
     }
 
+    /// Returns whether the named control is shown and not read-only.
+    pub fn offers(self, name: &str) -> bool {
+        self.has(name) && !self.is_locked(name)
+    }
+
     /// Returns whether the named control is read-only.
     pub fn is_locked(self, name: &str) -> bool {
         control_bit(name).is_some_and(|bit| self.control_set().locked & bit != 0)

@@ -48,6 +48,7 @@ const V1_URLS: &[&str] = &[
     "present=on",
     "scenario=check-pause&veil=on",
     "exercise=7&service=redis&scenario=normal&impossible=on",
+    "controls=storage&explanation=off",
     "library=client-go",
     "library=shedlock",
     "library=redisson",

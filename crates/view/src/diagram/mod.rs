@@ -24,6 +24,7 @@ mod timeline;
 pub use axis::TimeAxis;
 pub use geometry::{Point, Rect, Within};
 pub use metrics::text_width;
+pub(crate) use metrics::wrap;
 pub use paint::{SUBPIXEL_SCALE, paint, svg_file};
 pub use palette::{ColorRole, Rgb, Theme};
 pub use pending::PendingScene;

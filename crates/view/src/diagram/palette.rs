@@ -8,7 +8,8 @@ use locksim_model::ClientId;
 pub struct Rgb(pub u8, pub u8, pub u8);
 
 impl Rgb {
-    const fn from_hex(hex: u32) -> Rgb {
+    /// Creates a color from a number of the form `0xRRGGBB`.
+    pub const fn from_hex(hex: u32) -> Rgb {
         let [_, red, green, blue] = hex.to_be_bytes();
         Rgb(red, green, blue)
     }
@@ -146,6 +147,18 @@ impl ColorRole {
             Some(Tone::Luck) => ColorRole::Luck,
             Some(Tone::Safe) => ColorRole::Safe,
             None => ColorRole::Foreground,
+        }
+    }
+
+    /// Returns this role's color in a figure that has taken the `background` of its host page.
+    /// `style/pages/figure.css` does the same for HTML and SVG.
+    pub fn color_on(self, background: Rgb, theme: Theme) -> Rgb {
+        let tint = |percent| ColorRole::Foreground.color(theme).blend_over(background, percent);
+        match self {
+            ColorRole::Background => background,
+            ColorRole::Surface => tint(6),
+            ColorRole::Hairline => tint(16),
+            _ => self.color(theme),
         }
     }
 

@@ -1,20 +1,21 @@
 //! Options for embedding a run.
 
-use locksim_model::StorageCheckKind;
+use locksim_params::schema::name;
 use locksim_params::{
-    Controls, EXTRA_CONTROLS, Key, Query, Quiz, QuizSubject, Resolved, ResolvedQuery, ThemeChoice,
-    ViewOptions, control_names, options, schema,
+    Controls, EXTRA_CONTROLS, Key, Params, Query, Quiz, QuizSubject, Resolved, ResolvedQuery,
+    Scenario, ThemeChoice, ViewOptions, control_names, schema,
 };
 
+use super::controls::fits_fencing_switch;
 use super::host::Host;
-use crate::text::{scenario_clause, service_name};
+use crate::text::{run_title, service_name};
 
 /// The URL parameters that users can edit in the summary sentence above the diagram.
 const SENTENCE_KEYS: [&str; 6] =
     ["service", "scenario", "storage", "fence-reads", "lease", "pause"];
 
 /// The options that an author chooses when embedding a figure.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Debug)]
 pub struct EmbedOptions {
     /// The target platform.
     pub host: Host,
@@ -26,15 +27,21 @@ pub struct EmbedOptions {
     pub editable: EditScope,
     /// The quiz to show before the run continues, if any.
     pub question: Option<QuizSubject>,
+    /// Whether the figure explains its headline.
+    pub has_explanation: bool,
+    /// Whether to add fencing tokens to the run's reads.
+    pub fences_reads: bool,
     /// The figure title. If it is empty, the title is derived from the run.
     pub title: String,
 }
 
 /// The settings that users can change in a figure.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Debug)]
 pub enum EditScope {
     /// No settings.
     Nothing,
+    /// The setting with this key.
+    Only(&'static Key),
     /// The lease and fault durations.
     Numbers,
     /// Every setting in the summary sentence above the diagram.
@@ -44,24 +51,64 @@ pub enum EditScope {
 }
 
 impl EditScope {
-    /// Every edit scope, paired with its label in the UI.
-    pub const ALL: [(EditScope, &str); 4] = [
-        (EditScope::Numbers, "the numbers"),
-        (EditScope::Sentence, "the whole sentence"),
-        (EditScope::Everything, "everything"),
-        (EditScope::Nothing, "nothing"),
-    ];
+    /// Returns the scopes that give a reader of `run` something to change, and `Nothing`.
+    pub fn offered(run: &Resolved) -> Vec<EditScope> {
+        let keys = [
+            &schema::STORAGE,
+            &schema::PAUSE,
+            &schema::LEASE,
+            &schema::SERVICE,
+            &schema::SCENARIO,
+            &schema::FENCE_READS,
+            &schema::CHECK,
+            &schema::RENEW,
+        ];
+        let single =
+            keys.into_iter().filter(|key| (key.is_relevant)(run.params())).map(EditScope::Only);
+        let others = [EditScope::Sentence, EditScope::Everything, EditScope::Nothing];
+        [EditScope::Numbers].into_iter().chain(single).chain(others).collect()
+    }
+
+    /// Returns the words that complete "Readers can change".
+    pub fn label(self, run: &Resolved) -> String {
+        match self {
+            EditScope::Nothing => "nothing".into(),
+            EditScope::Only(key) => ["only ", control_name(key, run)].concat(),
+            EditScope::Numbers => "the numbers".into(),
+            EditScope::Sentence => "the whole sentence".into(),
+            EditScope::Everything => "everything".into(),
+        }
+    }
 
     /// Returns the value of the `controls` URL parameter for this scope.
-    fn controls(self) -> Controls {
+    pub fn controls(self) -> Controls {
         let names: Vec<&str> = match self {
             EditScope::Nothing => Vec::new(),
+            EditScope::Only(key) => vec![key.name],
             EditScope::Numbers => return Controls::default(),
             EditScope::Sentence => SENTENCE_KEYS.into(),
             EditScope::Everything => SENTENCE_KEYS.into_iter().chain(EXTRA_CONTROLS).collect(),
         };
         let names = control_names().filter(|name| names.contains(name));
         names.fold(Controls::NONE, |all, name| all.with(name, false).unwrap_or(all))
+    }
+}
+
+fn control_name(key: &'static Key, run: &Resolved) -> &'static str {
+    match key.name {
+        name::STORAGE if fits_fencing_switch(run) => "the Fencing switch",
+        name::STORAGE => "the storage check",
+        name::PAUSE if matches!(run.params().scenario, Scenario::Pause | Scenario::CheckPause) => {
+            "the pause"
+        }
+        name::PAUSE => "the duration",
+        name::LEASE => "the lease",
+        name::SERVICE => "the service",
+        name::SCENARIO => "the scenario",
+        name::FENCE_READS => "tokens on reads",
+        name::CHECK => "the lease check",
+        name::RENEW => "the renewal",
+        other => other,
     }
 }
 
@@ -75,6 +122,8 @@ impl EmbedOptions {
             theme,
             editable: EditScope::Numbers,
             question: None,
+            has_explanation: true,
+            fences_reads: false,
             title: String::new(),
         }
     }
@@ -83,40 +132,53 @@ impl EmbedOptions {
     pub fn query(&self, run: &Query) -> ResolvedQuery {
         let quiz = self.question.map(|subject| Quiz { subject, at: None });
         let (theme, controls) = (self.theme, self.editable.controls());
-        let view = ViewOptions { embed: false, theme, controls, quiz, analysis: None, ..run.view };
-        Query { view, ..*run }.resolve()
+        let view = ViewOptions {
+            embed: false,
+            theme,
+            controls,
+            quiz,
+            analysis: None,
+            explanation: self.has_explanation,
+            ..run.view
+        };
+        let params =
+            Params { fence_reads: run.params.fence_reads || self.fences_reads, ..run.params };
+        Query { params, view }.resolve()
     }
 
-    /// Returns the custom title, or else a title derived from the run.
-    pub fn figure_title(&self, run: &Resolved) -> String {
+    /// Returns the custom title, or else one that tells the figure apart from others in a post. It
+    /// never reveals the outcome.
+    pub fn figure_title(&self, run: &Query) -> String {
         let custom = self.title.split_whitespace().collect::<Vec<&str>>().join(" ");
-        let params = run.params();
-        match custom.is_empty() {
-            true => {
-                format!(
-                    "{}: {}",
-                    service_name(params.service),
-                    scenario_clause(params.scenario, run)
-                )
-            }
-            false => custom,
+        if !custom.is_empty() {
+            return custom;
+        }
+        let query = self.query(run);
+        let run = query.run();
+        if query.view.is_client_view() {
+            return format!("{}: what client A sees", service_name(run.params().service));
+        }
+        let control = if let EditScope::Only(key) = self.editable { Some(key) } else { None };
+        let activities = [
+            self.question.map(|subject| ["guess ", question_name(subject)].concat()),
+            control.map(|key| ["try ", control_name(key, run)].concat()),
+            query.compared().map(|_| "comparison".into()),
+            query.shows_map().then(|| "failure map".into()),
+        ];
+        match activities.into_iter().flatten().collect::<Vec<String>>().join(", ").as_str() {
+            "" => run_title(run),
+            activities => format!("{} ({activities})", run_title(run)),
         }
     }
 }
 
-/// Returns the settings that a figure shows below its sentence, because its author offers them and
-/// it has no Options panel. The storage check is among them only if the Fencing switch cannot
-/// express the author's run.
-pub fn inline_settings(query: &ResolvedQuery) -> Vec<&'static Key> {
-    let (controls, setup) = (query.view.controls, query.run().setup());
-    let has_switch = setup.profile().has_tokens
-        && matches!(setup.check.kind(), StorageCheckKind::Unchecked | StorageCheckKind::Fencing);
-    let storage = (!has_switch).then_some(&schema::STORAGE);
-    let keys = storage.into_iter().chain([&schema::FENCE_READS]).chain(options());
-    keys.filter(|key| {
-        controls.has(key.name) && !controls.is_locked(key.name) && !controls.has("tools")
-    })
-    .collect()
+/// Returns what a quiz asks, such as "who holds the lock".
+pub fn question_name(subject: QuizSubject) -> &'static str {
+    match subject {
+        QuizSubject::Stored => "what will be stored",
+        QuizSubject::Holder => "who holds the lock",
+        QuizSubject::Loss => "whether an update is lost",
+    }
 }
 
 #[cfg(test)]
@@ -142,6 +204,7 @@ mod tests {
         };
         assert_eq!(query_for(EditScope::Nothing), "controls=none");
         assert_eq!(query_for(EditScope::Numbers), "");
+        assert_eq!(query_for(EditScope::Only(&schema::STORAGE)), "controls=storage");
         assert_eq!(
             query_for(EditScope::Sentence),
             "controls=service,scenario,storage,fence-reads,lease,pause"
@@ -154,7 +217,7 @@ mod tests {
         let run = run("service=redlock&scenario=clock-jump");
         let defaults = EmbedOptions::new(Host::Iframe);
         let title_for = |title: &str| {
-            EmbedOptions { title: title.into(), ..defaults.clone() }.figure_title(run.run())
+            EmbedOptions { title: title.into(), ..defaults.clone() }.figure_title(&run)
         };
         assert_eq!(title_for(" "), "Redlock: a clock jumps ahead");
         assert_eq!(title_for(" A \n lock\tfails "), "A lock fails");

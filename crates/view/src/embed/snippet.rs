@@ -1,18 +1,15 @@
 //! Generates the embed snippet for each platform.
 
-use locksim_analysis::failure_map::FaultSite;
-use locksim_model::Setup;
-use locksim_params::{Query, ResolvedQuery, schema};
+use locksim_params::Query;
 
 use super::escape;
+use super::height::figure_height;
 use super::host::Host;
-use super::options::{EmbedOptions, inline_settings};
+use super::options::EmbedOptions;
 use crate::diagram;
-use crate::diagram::map::{client_code, storage_code};
 use crate::diagram::palette::Theme;
 use crate::diagram::{Placement, Scene};
 use crate::export;
-use crate::text::{describe_non_defaults, granted_lease_suffix, scenario_suffix};
 
 /// The directory of the files that other sites load to embed a figure, relative to the site URL.
 const VERSION_DIR: &str = "v1/";
@@ -78,20 +75,19 @@ pub fn single_file(shell: &str, site: &str, run: &Query, options: &EmbedOptions)
 /// never mistaken for a placeholder.
 fn fill_template(template: &str, site: &str, run: &Query, options: &EmbedOptions) -> String {
     let query = options.query(run);
-    let title = options.figure_title(query.run());
+    let title = options.figure_title(run);
     let printed = query.print();
     // A printed query contains no characters that need escaping.
-    let attributes = |quoted_title: String| -> String {
-        let keys = printed.split('&').filter_map(|pair| pair.split_once('='));
-        let title = (!options.title.trim().is_empty()).then(|| format!(" title={quoted_title}"));
-        keys.map(|(name, value)| format!(" {name}=\"{value}\"")).chain(title).collect()
-    };
+    let keys = printed.split('&').filter_map(|pair| pair.split_once('='));
+    let attributes: String = keys.map(|(name, value)| format!(" {name}=\"{value}\"")).collect();
     let part = |part: &str| match part {
         "url" => escape::attribute(&figure_url(site, &query)),
         "animation" => export::file_name(query.run(), "gif"),
-        "attributes" => attributes(format!("\"{}\"", escape::text(&title))),
+        // Without a title, the element takes the text of its link.
+        "attributes" if options.title.trim().is_empty() => attributes.clone(),
+        "attributes" => format!("{attributes} title=\"{}\"", escape::text(&title)),
         "height" => figure_height(&query).to_string(),
-        "parameters" => attributes(escape::shortcode(&title)),
+        "parameters" => format!("{attributes} title={}", escape::shortcode(&title)),
         "diagram" => diagram::svg_file(
             &diagram::titled_diagram(&Scene::of(&query, Placement::Embedded), &query),
             Theme::Light,
@@ -113,82 +109,4 @@ fn script_url(site: &str, options: &EmbedOptions) -> String {
         }
         None => [site, VERSION_DIR, "embed.js"].concat(),
     }
-}
-
-/// Returns the height of the failure map in a narrow figure, in pixels.
-fn map_height(setup: &Setup) -> u32 {
-    /// The height of the toggles, captions, axis and notes.
-    const CHROME_HEIGHT: usize = 340;
-    let lines = client_code(setup).len() + storage_code(setup).len();
-    (CHROME_HEIGHT + 20 * lines + 24 * FaultSite::all(setup).count()) as u32
-}
-
-/// The measurements of a figure at one width.
-struct Breakpoint {
-    /// The width of the diagram, in pixels.
-    width: f64,
-    /// The height without the diagram and the explanation, in pixels.
-    chrome_height: f64,
-    /// The number of characters that fit on a line of the summary.
-    summary_columns: usize,
-    /// The number of characters that fit on a line of the explanation.
-    reason_columns: usize,
-    /// The number of lines of the feedback that a quiz shows instead of the explanation.
-    feedback_lines: usize,
-}
-
-/// A wide figure and a narrow one.
-const BREAKPOINTS: [Breakpoint; 2] = [
-    Breakpoint {
-        width: 676.0,
-        chrome_height: 144.0,
-        summary_columns: 75,
-        reason_columns: 66,
-        feedback_lines: 1,
-    },
-    Breakpoint {
-        width: 336.0,
-        chrome_height: 124.0,
-        summary_columns: 36,
-        reason_columns: 38,
-        feedback_lines: 2,
-    },
-];
-
-/// Returns the height that a figure needs at any width, in pixels. The result is at least
-/// `MIN_HEIGHT`, which fits a quiz.
-pub fn figure_height(query: &ResolvedQuery) -> u32 {
-    const MIN_HEIGHT: u32 = 460;
-
-    const SUMMARY_LINE_HEIGHT: usize = 24;
-    const REASON_LINE_HEIGHT: usize = 18;
-    let (scene, controls) = (Scene::of(query, Placement::Embedded), query.view.controls);
-    // Faults and non-default options lengthen the summary sentence.
-    let summary = [
-        describe_non_defaults(query.run()),
-        scenario_suffix(query.run()),
-        granted_lease_suffix(query.run()),
-    ]
-    .concat();
-    let steps = scene.verdict.steps.iter().map(|step| step.text.clone());
-    let paragraphs: Vec<String> = steps.chain([scene.verdict.notes.join(" ")]).collect();
-    let heights = BREAKPOINTS.map(|size| {
-        let lines = |text: &String, columns: usize| text.chars().count().div_ceil(columns);
-        let reason = match query.view.quiz {
-            Some(_) => size.feedback_lines,
-            None => paragraphs.iter().map(|text| lines(text, size.reason_columns)).sum(),
-        };
-        let text_height = SUMMARY_LINE_HEIGHT * lines(&summary, size.summary_columns)
-            + REASON_LINE_HEIGHT * reason;
-        (scene.static_diagram(size.width).height + size.chrome_height) as u32 + text_height as u32
-    });
-    let rows =
-        [(schema::SERVICE.name, 60), (schema::STORAGE.name, 50), ("tools", 90), ("next", 60)];
-    let rows: u32 =
-        rows.iter().filter(|(name, _)| controls.has(name)).map(|(_, height)| height).sum();
-    let settings =
-        inline_settings(query).iter().filter(|key| (key.is_relevant)(&query.params)).count();
-    let map = if query.shows_map() { map_height(query.run().setup()) } else { 0 };
-    (heights.into_iter().fold(MIN_HEIGHT, u32::max) + rows + 60 * settings as u32 + map)
-        .next_multiple_of(10)
 }

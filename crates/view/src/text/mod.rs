@@ -48,9 +48,10 @@ pub use services::service_text;
 pub use settings::granted_lease_suffix;
 pub use status::status_at;
 pub use summary::{
-    describe_non_defaults, describe_non_defaults_beside_code, describe_options_except,
-    describe_storage_check, duration_preposition, duration_suffix, fencing_note, premise,
-    run_summary, scenario_clause, scenario_option_label, scenario_suffix, short_scenario_suffix,
-    workload_clause, workload_note,
+    SWITCH_STATES, describe_non_defaults, describe_non_defaults_beside_code,
+    describe_options_except, describe_storage_check, duration_preposition, duration_suffix,
+    fencing_note, premise, run_summary, scenario_clause, scenario_option_label, scenario_suffix,
+    short_scenario_suffix, workload_clause, workload_note,
 };
+pub(crate) use summary::{full_sentence, run_title, short_sentence};
 pub use verdict::{Verdict, VerdictStep, client_view_verdict, loss_threshold_verdict, verdict};

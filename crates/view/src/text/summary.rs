@@ -24,6 +24,10 @@ use super::phrases::{format_duration, spell_number, storage_check_clause};
 use super::precision::format_exact;
 use super::settings::{describe_setting, granted_lease_suffix};
 
+/// The storage checks that the Fencing switch and the storage lane show without further words.
+pub const SWITCH_STATES: &[StorageCheckKind] =
+    &[StorageCheckKind::Unchecked, StorageCheckKind::Fencing];
+
 /// Returns the sentence that introduces the workload and the kind of lock to a first-time user.
 pub fn premise(setup: &Setup) -> String {
     let lock = match (setup.profile().has_lease(), setup.profile().expires()) {
@@ -326,24 +330,80 @@ fn describe_implied_settings(run: &Resolved) -> String {
     [Some(job.into()), lag, reach].into_iter().flatten().collect::<Vec<String>>().concat()
 }
 
-/// Returns the summary shown above a run's diagram.
-pub fn run_summary(run: &Run) -> String {
-    if run.is_client_view {
-        return client_view_summary(run.setup());
+/// Returns the scenario's duration with its preposition, such as " for 8 s". May be empty.
+fn duration_clause(run: &Resolved) -> String {
+    let params = run.params();
+    if !(PAUSE.is_relevant)(params) {
+        return String::new();
     }
-    let (run, params, setup) = (&run.resolved, run.params(), run.setup());
-    let (service, scenario) = (service_name(params.service), scenario_clause(params.scenario, run));
-    let duration = match (PAUSE.is_relevant)(params) {
-        true => {
-            format!(
-                "{}{}{}",
-                duration_preposition(params),
-                format_duration(params.pause),
-                duration_suffix(run)
-            )
-        }
-        false => String::new(),
+    [duration_preposition(params), &format_duration(params.pause), &duration_suffix(run)].concat()
+}
+
+/// Returns a name for a run that includes its non-default settings, such as "etcd: A pauses for
+/// 8 s, with fencing tokens".
+pub fn run_title(run: &Resolved) -> String {
+    /// A library changes many options, which would make a paragraph of the title.
+    const MAX_OPTIONS: usize = 2;
+    let params = run.params();
+    let lease = params
+        .lease
+        .finite()
+        .filter(|lease| *lease != Params::default().lease && run.setup().profile().has_lease());
+    let details = [
+        lease.map(|lease| format!("a lease of {}", format_duration(lease))),
+        (params.storage != StorageCheckKind::Unchecked).then(|| {
+            let reads =
+                if describe_fenced_reads(params).is_empty() { "" } else { " on reads and writes" };
+            [storage_check_name(params.storage), reads].concat()
+        }),
+    ];
+    let details: Vec<String> = details.into_iter().flatten().collect();
+    let with = if details.is_empty() { "" } else { ", with " };
+    let options = changed_options(run)
+        .take(MAX_OPTIONS)
+        .map(|key| [". ", &describe_setting(key, run)].concat());
+    let workload = match params.workload {
+        WorkloadKind::Update => "",
+        WorkloadKind::Cron => ", scheduled job",
+        WorkloadKind::Leader => ", leader election",
     };
+    format!(
+        "{}{workload}: {}{}{with}{}{}",
+        service_name(params.service),
+        scenario_clause(params.scenario, run),
+        duration_clause(run),
+        details.join(" and "),
+        options.collect::<String>()
+    )
+    .replace('\u{a0}', " ")
+}
+
+/// Returns the sentence of a figure in which only durations can be edited, without its first word,
+/// "Client", for which a phone has no room.
+pub fn short_sentence(run: &Resolved) -> String {
+    let params = run.params();
+    let lock = match params.lease.finite().filter(|_| run.setup().profile().has_lease()) {
+        Some(lease) => ["has a lease of ", &format_duration(lease)].concat(),
+        None => "holds the lock".into(),
+    };
+    format!(
+        "A {lock}{}{}{}.{}",
+        granted_lease_suffix(run),
+        short_scenario_suffix(params.scenario, run),
+        duration_clause(run),
+        describe_storage_check(params, SWITCH_STATES)
+    )
+}
+
+/// Returns the sentence that also names the service. The storage checks in `implied` are not named.
+pub fn full_sentence(run: &Resolved, implied: &[StorageCheckKind]) -> String {
+    describe_scenario(run) + &describe_storage_check(run.params(), implied)
+}
+
+/// Describes the service, the workload, the scenario and the lease.
+fn describe_scenario(run: &Resolved) -> String {
+    let (params, setup) = (run.params(), run.setup());
+    let (service, scenario) = (service_name(params.service), scenario_clause(params.scenario, run));
     let lease = match (setup.profile().has_lease(), params.lease.finite().map(format_duration)) {
         (false, _) => String::new(),
         (true, None) => ". The lock never expires".into(),
@@ -353,9 +413,23 @@ pub fn run_summary(run: &Run) -> String {
         if params.workload.is_scheduled() { format_duration(params.every) } else { String::new() };
     let workload =
         workload_clause(params.workload).map(|it| format!("{it}{every}, and ")).unwrap_or_default();
+
     format!(
-        "With {service}, {workload}{scenario}{duration}{lease}{}. The {} {}.{}{}",
-        granted_lease_suffix(run),
+        "With {service}, {workload}{scenario}{}{lease}{}.",
+        duration_clause(run),
+        granted_lease_suffix(run)
+    )
+}
+
+/// Returns the summary shown above a run's diagram.
+pub fn run_summary(run: &Run) -> String {
+    if run.is_client_view {
+        return client_view_summary(run.setup());
+    }
+    let (run, params) = (&run.resolved, run.params());
+    format!(
+        "{} The {} {}.{}{}",
+        describe_scenario(run),
         receiver_name(params.workload),
         storage_check_clause(params.storage),
         describe_fenced_reads(params),

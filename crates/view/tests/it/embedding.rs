@@ -2,7 +2,8 @@
 
 use locksim_params::{Query, QuizSubject, ThemeChoice};
 use locksim_view::embed::{
-    EditScope, EmbedOptions, Host, figure_height, figure_url, single_file, snippet, support_file,
+    EditScope, EmbedOptions, Host, fencing_gap_warning, figure_height, figure_url, single_file,
+    snippet, support_file,
 };
 
 const SITE: &str = "https://your.host/locks/";
@@ -29,6 +30,8 @@ fn customized(host: Host) -> (Query, EmbedOptions) {
         theme: ThemeChoice::Dark,
         editable: EditScope::Nothing,
         question: Some(QuizSubject::Holder),
+        has_explanation: false,
+        fences_reads: false,
         title: "Who has it?".into(),
     };
     (run, options)
@@ -40,11 +43,11 @@ fn snippet_reserves_height_and_has_fallback_link() {
         default_snippet(Host::Html, "storage=fencing"),
         "<div>\n<script src=\"https://your.host/locks/v1/embed.js\" async></script>\n\
          <lock-simulator storage=\"fencing\" style=\"display: block; min-height: 610px\">\
-         <a href=\"https://your.host/locks/v1/?storage=fencing\">etcd: A pauses</a>\
+         <a href=\"https://your.host/locks/v1/?storage=fencing\">etcd: A pauses for 8 s, with fencing tokens</a>\
          </lock-simulator>\n</div>\n"
     );
     for &host in Host::ALL.iter().filter(|&&host| host != Host::Readme) {
-        assert!(default_snippet(host, "").contains("570"), "{host:?}");
+        assert!(default_snippet(host, "").contains("580"), "{host:?}");
     }
 }
 
@@ -70,7 +73,7 @@ fn single_file_contains_query_escaped_title_and_diagram() {
 
 #[test]
 fn iframe_loads_lazily_has_title_and_fits_run() {
-    let rest = "title=\"etcd: A pauses\"\n  width=\"100%\" height=\"570\"";
+    let rest = "title=\"etcd: A pauses for 8 s\" name=\"etcd: A pauses for 8 s\"\n  width=\"100%\" height=\"580\"";
     let end = "loading=\"lazy\"></iframe>\n";
     let src = "https://your.host/locks/v1/";
     assert_eq!(
@@ -84,13 +87,13 @@ fn iframe_loads_lazily_has_title_and_fits_run() {
 fn readme_snippet_uses_animation_unless_quiz_is_set() {
     assert_eq!(
         default_snippet(Host::Readme, "pause=3"),
-        "[![etcd: A pauses](lock-etcd-pause-d0e6880c.gif)](<https://your.host/locks/v1/?pause=3>)\n"
+        "[![etcd: A pauses for 3 s](lock-etcd-pause-d0e6880c.gif)](<https://your.host/locks/v1/?pause=3>)\n"
     );
     let options =
         EmbedOptions { question: Some(QuizSubject::Stored), ..EmbedOptions::new(Host::Readme) };
     assert_eq!(
         snippet(SITE, &run(""), &options),
-        "[etcd: A pauses](<https://your.host/locks/v1/?quiz=stored>)\n"
+        "[etcd: A pauses for 8 s (guess what will be stored)](<https://your.host/locks/v1/?quiz=stored>)\n"
     );
 }
 
@@ -98,18 +101,18 @@ fn readme_snippet_uses_animation_unless_quiz_is_set() {
 fn snippet_includes_every_option() {
     let (run, options) = customized(Host::Iframe);
     let query = "service=redis&amp;scenario=custom&amp;faults=pause:A:work~0.25:8,crash:redis1:4:2\
-                &amp;t=6.5&amp;theme=dark&amp;controls=none&amp;quiz=holder";
+                &amp;t=6.5&amp;theme=dark&amp;controls=none&amp;explanation=off&amp;quiz=holder";
     assert_eq!(
         snippet(SITE, &run, &options),
         format!(
-            "<iframe src=\"https://your.host/locks/v1/?{query}\" title=\"Who has it?\"\n  \
-             width=\"100%\" height=\"460\" style=\"border: 0\" loading=\"lazy\"></iframe>\n"
+            "<iframe src=\"https://your.host/locks/v1/?{query}\" title=\"Who has it?\" name=\"Who has it?\"\n  \
+             width=\"100%\" height=\"500\" style=\"border: 0\" loading=\"lazy\"></iframe>\n"
         )
     );
     let element = snippet(SITE, &run, &EmbedOptions { host: Host::Html, ..options });
     let attributes = "service=\"redis\" scenario=\"custom\" \
                       faults=\"pause:A:work~0.25:8,crash:redis1:4:2\" t=\"6.5\" theme=\"dark\" \
-                      controls=\"none\" quiz=\"holder\" title=\"Who has it?\" ";
+                      controls=\"none\" explanation=\"off\" quiz=\"holder\" title=\"Who has it?\" ";
     assert!(element.contains(attributes), "{element}");
 }
 
@@ -197,4 +200,37 @@ fn hugo_shortcode_references_only_site_url() {
     assert_eq!(text.matches("https://").count(), 2, "{text}");
     assert!(text.contains("\"https://some.where/a&amp;b/v1/embed.js\""), "{text}");
     assert!(text.contains("\"https://some.where/a&amp;b/v1/?{{ querify "), "{text}");
+}
+
+#[test]
+fn titles_tell_similar_figures_apart() {
+    let queries = [
+        "",
+        "pause=3",
+        "lease=3",
+        "storage=fencing",
+        "storage=fencing&fence-reads=on",
+        "check=on",
+        "workload=leader",
+        "map=on",
+        "client-view=on",
+    ];
+    let titles = queries.map(|query| EmbedOptions::new(Host::Html).figure_title(&run(query)));
+    assert_eq!(std::collections::BTreeSet::from(titles).len(), queries.len());
+}
+
+#[test]
+fn author_is_warned_of_the_fencing_gap_only_if_readers_can_see_it() {
+    let warning = |query| fencing_gap_warning(&run(query).resolve());
+    for query in ["storage=fencing", "storage=fencing&controls=lease", "pause=5&controls=storage"] {
+        assert!(warning(query).is_some(), "{query}");
+    }
+    for query in [
+        "pause=5",
+        "controls=storage",
+        "storage=fencing&controls=none",
+        "storage=fencing&fence-reads=on&pause=5",
+    ] {
+        assert_eq!(warning(query), None, "{query}");
+    }
 }

@@ -2,12 +2,13 @@
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-use locksim_params::{Keyword, Query, QuizSubject, ResolvedQuery, ThemeChoice};
+use locksim_params::{Keyword, Query, QuizSubject, Resolved, ResolvedQuery, ThemeChoice};
 use locksim_view::embed::{
-    EditScope, EmbedOptions, Host, figure_height, figure_url, single_file, site_url, snippet,
-    support_file,
+    EditScope, EmbedOptions, Host, fencing_gap_warning, figure_height, figure_url, question_name,
+    single_file, site_url, snippet, support_file,
 };
 use locksim_view::export::file_name;
+use locksim_view::text::format_approx;
 use wasm_bindgen::JsCast as _;
 use wasm_bindgen_futures::JsFuture;
 
@@ -22,19 +23,28 @@ const PACKAGE: Option<&str> = option_env!("NPM_PACKAGE");
 const THEMES: [(ThemeChoice, &str); 3] =
     [(ThemeChoice::Auto, "automatic"), (ThemeChoice::Light, "light"), (ThemeChoice::Dark, "dark")];
 
-/// The quiz questions of a figure, with their labels.
-const QUESTIONS: [(Option<QuizSubject>, &str); 4] = [
-    (None, "none"),
-    (Some(QuizSubject::Stored), "what will be stored"),
-    (Some(QuizSubject::Holder), "who holds the lock"),
-    (Some(QuizSubject::Loss), "whether an update is lost"),
-];
-
 /// The embed code for a run, with a menu for the type of site, further options and a preview.
 #[component]
 pub fn Embed(shown: Memo<ResolvedQuery>, choices: RwSignal<EmbedOptions>) -> impl IntoView {
     let is_open = RwSignal::new(false);
-    let text = move || snippet(&current_site_url(), &shown.get(), &choices.get());
+    let run = *shown.get_untracked().run();
+    let scopes = EditScope::offered(&run);
+    // The choices outlive the dialog, but some of them fit only the run that they were made for.
+    choices.update(|options| {
+        options.fences_reads = false;
+        if !scopes.contains(&options.editable) {
+            options.editable = EditScope::Numbers;
+        }
+    });
+    let text = Memo::new(move |_| snippet(&current_site_url(), &shown.get(), &choices.get()));
+    let start = move || {
+        let time = shown.get().view.time;
+        (!time.is_zero())
+            .then(|| format!(" It opens at {}, where playback is now.", format_approx(time)))
+    };
+    let hosts = Host::ALL
+        .iter()
+        .map(|&host| Choice::new(host.keyword(), move |options| options.host = host));
     // Changing an iframe's URL would add a history entry, so each URL gets a new iframe.
     let preview = move || {
         let query = choices.get().query(&shown.get());
@@ -43,12 +53,13 @@ pub fn Embed(shown: Memo<ResolvedQuery>, choices: RwSignal<EmbedOptions>) -> imp
     let support_file = move || support_file(&current_site_url(), &choices.get());
     view! {
         <div class="embedding">
-            <OptionSelect choices label="Embed in " names=Host::KEYWORDS.into() set=|options, index| options.host = Host::ALL[index] />
+            <OptionSelect choices label="Embed in " list=hosts.collect() />
             <p class="share">
                 <textarea readonly rows="6" spellcheck="false" aria-label="Embed code" prop:value=text></textarea>
-                <CopyButton label="Copy code" text=Signal::derive(text) />
+                <CopyButton label="Copy code" text=text.into() />
             </p>
-            <p class="small">{move || choices.get().host.hint()}</p>
+            <p class="small">{move || choices.get().host.hint()}{start}</p>
+            <FencingGapWarning shown choices />
             {move || support_file().map(|file| view! {
                 <label class="small">
                     {file.name}
@@ -57,20 +68,64 @@ pub fn Embed(shown: Memo<ResolvedQuery>, choices: RwSignal<EmbedOptions>) -> imp
             })}
             <details on:toggle=move |_| is_open.update(|open| *open = !*open)>
                 <summary>"Customize and preview"</summary>
-                <OptionSelect choices label="Readers can change " names=names(&EditScope::ALL) set=|options, index| options.editable = EditScope::ALL[index].0 />
-                <OptionSelect choices label="Quiz question " names=names(&QUESTIONS) set=|options, index| options.question = QUESTIONS[index].0 />
-                <OptionSelect choices label="Theme " names=names(&THEMES) set=|options, index| options.theme = THEMES[index].0 />
-                {PACKAGE.filter(|name| !name.is_empty()).map(|_| view! {
-                    <OptionSelect choices label="Script from " names=vec!["this site", "npm, via jsDelivr"] set=|options, index| options.package = PACKAGE.filter(|_| index > 0) />
-                })}
-                <label class="opt">
-                    "Title "
-                    <input type="text" autocomplete="off" value=choices.get_untracked().title on:input:target=move |event| choices.write().title = event.target().value() />
-                </label>
+                <FigureOptions run choices />
                 <For each=preview key=Clone::clone let((url, height))>
                     <div class="preview"><iframe src=url title="Preview" height=height></iframe></div>
                 </For>
             </details>
+        </div>
+    }
+}
+
+/// The choices that change how a figure of `run` looks and what its readers can do.
+#[component]
+fn FigureOptions(run: Resolved, choices: RwSignal<EmbedOptions>) -> impl IntoView {
+    let scopes = EditScope::offered(&run)
+        .into_iter()
+        .map(|scope| Choice::new(&scope.label(&run), move |options| options.editable = scope))
+        .collect();
+    let questions =
+        [None].into_iter().chain(QuizSubject::ALL.iter().copied().map(Some)).map(|question| {
+            Choice::new(question.map_or("none", question_name), move |options| {
+                options.question = question
+            })
+        });
+    let explanations = [("numbered steps", true), ("only the headline", false)]
+        .map(|(name, is_on)| Choice::new(name, move |options| options.has_explanation = is_on));
+    let themes =
+        THEMES.map(|(theme, name)| Choice::new(name, move |options| options.theme = theme));
+    let sources = [("this site", None), ("npm, via jsDelivr", PACKAGE)]
+        .map(|(name, package)| Choice::new(name, move |options| options.package = package));
+    view! {
+        <OptionSelect choices label="Readers can change " list=scopes />
+        <OptionSelect choices label="Explanation " list=explanations.into() />
+        <OptionSelect choices label="Quiz question " list=questions.collect() />
+        <OptionSelect choices label="Theme " list=themes.into() />
+        {PACKAGE.filter(|name| !name.is_empty()).map(|_| view! { <OptionSelect choices label="Script from " list=sources.into() /> })}
+        <label class="opt">
+            "Title "
+            <input type="text" autocomplete="off" value=choices.get_untracked().title on:input:target=move |event| choices.write().title = event.target().value() />
+        </label>
+    }
+}
+
+/// A warning that the figure can lose an update despite fencing, with the remedy.
+#[component]
+fn FencingGapWarning(shown: Memo<ResolvedQuery>, choices: RwSignal<EmbedOptions>) -> impl IntoView {
+    let unfixed = Memo::new(move |_| {
+        EmbedOptions { fences_reads: false, ..choices.get() }.query(&shown.get())
+    });
+    let warning = Memo::new(move |_| fencing_gap_warning(&unfixed.get()));
+    let is_fixed = move || choices.read().fences_reads;
+    view! {
+        <div class="notice" hidden=move || warning.read().is_none() && !is_fixed()>
+            <p>
+                {warning}
+                <label class="opt">
+                    <input type="checkbox" prop:checked=is_fixed on:change:target=move |event| choices.write().fences_reads = event.target().checked() />
+                    <span>"Prevent that: send the token with reads too"</span>
+                </label>
+            </p>
         </div>
     }
 }
@@ -131,29 +186,41 @@ fn current_site_url() -> String {
     site_url(&browser::url()).into()
 }
 
-fn names<T>(list: &[(T, &'static str)]) -> Vec<&'static str> {
-    list.iter().map(|(_, name)| *name).collect()
+/// One entry of an [`OptionSelect`].
+struct Choice {
+    name: String,
+    apply: Box<dyn Fn(&mut EmbedOptions) + Send>,
 }
 
-/// A `<select>` that passes the selected index to `set`.
+impl Choice {
+    fn new(name: &str, apply: impl Fn(&mut EmbedOptions) + Send + 'static) -> Choice {
+        Choice { name: name.into(), apply: Box::new(apply) }
+    }
+}
+
+/// A `<select>` that applies the selected entry to `choices`.
 #[component]
 fn OptionSelect(
     choices: RwSignal<EmbedOptions>,
     label: &'static str,
-    names: Vec<&'static str>,
-    set: fn(&mut EmbedOptions, usize),
+    list: Vec<Choice>,
 ) -> impl IntoView {
-    let pick = move |index: i32| choices.update(|choices| set(choices, index.max(0) as usize));
-    let option = |(index, name): (usize, &'static str)| {
+    let option = |choice: &Choice| {
         let mut chosen = choices.get_untracked();
-        set(&mut chosen, index);
-        view! { <option selected=chosen == choices.get_untracked()>{name}</option> }
+        (choice.apply)(&mut chosen);
+        view! { <option selected=chosen == choices.get_untracked()>{choice.name.clone()}</option> }
+    };
+    let options = list.iter().map(option).collect_view();
+    let pick = move |index: i32| {
+        if let Some(choice) = list.get(index as usize) {
+            choices.update(&choice.apply);
+        }
     };
     view! {
         <label class="opt">
             {label}
             <select on:change:target=move |event| pick(event.target().selected_index())>
-                {names.into_iter().enumerate().map(option).collect_view()}
+                {options}
             </select>
         </label>
     }
