@@ -207,6 +207,7 @@ mod tests {
     /// Installs version 1.0.0 of a tool whose package compiles without a registry. Returns the
     /// names of the installed files.
     fn install(sh: &Shell, sources: impl IntoIterator<Item = Archive>) -> Result<Vec<String>> {
+        which("curl").context("this test needs curl")?;
         let scratch = sh.create_temp_dir()?;
         let _folder = sh.push_dir(scratch.path());
         let _proxy = sh.push_env("no_proxy", "*");
@@ -227,16 +228,10 @@ mod tests {
         Ok(files.iter().filter_map(|file| Some(file.file_name()?.to_str()?.into())).collect())
     }
 
-    /// Returns the files that the archive with `marker` installs. Without curl, the tool is compiled
-    /// instead.
-    fn files_from(marker: &str) -> Vec<&str> {
-        if which("curl").is_ok() { vec![marker, "tool"] } else { vec!["tool"] }
-    }
-
     /// Asserts that the next source is used, and that no file of `broken` remains.
     fn assert_falls_back(sh: &Shell, broken: Archive) -> Result<()> {
         let next = serve(archive(sh, "1.0.0", "next")?, Response::Complete)?;
-        assert_eq!(install(sh, [broken, next])?, files_from("next"));
+        assert_eq!(install(sh, [broken, next])?, ["next", "tool"]);
         Ok(())
     }
 
@@ -249,7 +244,7 @@ mod tests {
     fn good_archive_is_installed() -> Result<()> {
         let sh = Shell::new()?;
         let good = serve(archive(&sh, "1.0.0", "first")?, Response::Complete)?;
-        assert_eq!(install(&sh, [good])?, files_from("first"));
+        assert_eq!(install(&sh, [good])?, ["first", "tool"]);
         Ok(())
     }
 

@@ -86,7 +86,7 @@ fn stamp(sh: &Shell, folder: &str, inputs: &[&str], settings: &str) -> Result<St
 fn build_app_and_figures(sh: &Shell) -> Result<()> {
     let trunk = trunk(sh, "build")?
         .args(["--release", "--locked", "--features", "split"])
-        .env(RUSTFLAGS_VAR, RELEASE_RUSTFLAGS)
+        .env(RUSTFLAGS_VAR, release_rustflags())
         // Either of these would take precedence.
         .env_remove("RUSTFLAGS")
         .env_remove("CARGO_ENCODED_RUSTFLAGS");
@@ -103,6 +103,19 @@ fn build_app_and_figures(sh: &Shell) -> Result<()> {
     let split = cmd!(sh, "cargo run --locked --package xtask-split -- {esbuild}")
         .env("PATH", path_with_wasm_bindgen(sh)?);
     step("Splitting the app into chunks", |log| log.run(split))
+}
+
+/// Adds the flags that keep the builder’s folders out of the release’s panic messages.
+fn release_rustflags() -> String {
+    let mut flags = RELEASE_RUSTFLAGS.to_string();
+    for folder in env::home_dir().into_iter().chain(env::var_os("CARGO_HOME").map(PathBuf::from)) {
+        // Cargo splits the variable at spaces.
+        match folder.to_str().filter(|folder| !folder.contains(char::is_whitespace)) {
+            Some(folder) => flags += &format!(" --remap-path-prefix={folder}=~"),
+            None => println!("The release will contain the path {}.", folder.display()),
+        }
+    }
+    flags
 }
 
 /// Prerenders the figures, unless they are up to date.

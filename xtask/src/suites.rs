@@ -36,7 +36,11 @@ impl Suite {
         match self {
             Suite::Native => {
                 step("Compiling the native tests", |log| log.run(everyday().arg("--no-run")))?;
-                test_step("Native tests", everyday()).map(Some)
+                let skipped = which::which("curl").is_err().then(|| {
+                    println!("Skipping the installer’s tests, which need curl.");
+                    "--skip=install::tests"
+                });
+                test_step("Native tests", everyday().arg("--").args(skipped)).map(Some)
             }
             Suite::Slow => {
                 let package = |name| cargo_test().args(["--package", name]);

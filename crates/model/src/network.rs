@@ -1,4 +1,7 @@
 //! The simulated network: latency, jitter, partitions and message faults.
+//!
+//! The network keeps what a partition drops, and retransmits it if the protocol still awaits it
+//! when the partition heals.
 
 use super::fact::Effect;
 use super::fault::Route;

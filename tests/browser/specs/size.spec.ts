@@ -1,5 +1,6 @@
 import { readdir, readFile } from "node:fs/promises";
-import { join } from "node:path";
+import { homedir } from "node:os";
+import { join, sep } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { expect, type Page, test } from "@playwright/test";
 import { DIST } from "../release";
@@ -82,4 +83,9 @@ test("only the lesson's own files contain its text", async () => {
       containing.push(name.split(/[\\/]/).at(-1));
   }
   expect(containing.sort()).toEqual(["learn.html", "split_lesson.wasm"]);
+});
+
+test("the WebAssembly contains no path of the builder's home folder", async () => {
+for (const name of (await readdir(DIST, { recursive: true })).filter((name) => name.endsWith(".wasm")))
+expect((await readFile(join(DIST, name))).includes(homedir() + sep), name).toBe(false);
 });

@@ -75,14 +75,34 @@ fn causes_are_minimal_and_removing_them_eliminates_violation() {
 }
 
 #[test]
-fn protected_run_has_no_lost_update_duplicate_or_work_overlap() {
+fn protected_run_has_no_lost_update_or_duplicate() {
+    let mut hits = 0;
     for params in sample(any_setups()).take(sweep::input_count(10_000)) {
         let outcome = Outcome::of(params.resolve().setup());
-        assert!(
-            !outcome.is_protected || outcome.class() >= OutcomeClass::Stuck,
-            "{}",
-            query_string(&params)
+        if outcome.is_protected {
+            assert_eq!(
+                (outcome.lost_updates, outcome.duplicates),
+                (0, 0),
+                "{}",
+                query_string(&params)
+            );
+            hits += usize::from(outcome.rejected > 0);
+        }
+    }
+    assert!(hits >= sweep::min_hits(100), "{hits}");
+}
+
+#[test]
+fn idempotency_key_excuses_an_overlap_only_within_one_job() {
+    for (timing, class) in
+        [("every=60&starts=0,6", OutcomeClass::Protected), ("every=6", OutcomeClass::Concurrent)]
+    {
+        let query = format!(
+            "service=redis&workload=cron&scenario=normal&storage=idempotent&work=8&{timing}"
         );
+        let outcome = &locksim_test_support::run_query(&query).outcome;
+        assert!(!outcome.work_overlap.is_zero(), "{query}");
+        assert_eq!(outcome.class(), class, "{query}");
     }
 }
 

@@ -10,6 +10,8 @@
 //! lock once. They ignore the setup's faults and start times, and add a second client if the setup
 //! has only one. Client A may behave differently from the other clients, which are assumed to
 //! behave like client B.
+//!
+//! A limit is unknown if one of its runs reaches the step limit.
 
 mod failover;
 mod limit;

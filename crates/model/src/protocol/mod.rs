@@ -1,4 +1,8 @@
 //! The protocols between clients and lock servers. They are independent of workload and storage.
+//!
+//! They differ in who expires a lock: the server's monotonic clock (`sessions`), a wall clock
+//! (`keys`), a waiter that has seen no change for a lease (`record`), or the end of the connection
+//! (`connection`).
 
 mod client;
 mod client_rules;

@@ -5,6 +5,8 @@
 //! later state. The prediction fails once an advancing time passes a fixed one, such as a deadline.
 //! Such a comparison never flips back, so it is enough to simulate the last cycle: if that still
 //! behaves like the first, so do all those in between.
+//!
+//! Each part of the state lists its growing times and versions with `counters!`.
 
 use std::ops::ControlFlow;
 

@@ -41,14 +41,20 @@ fn fencing_rejects_token_33_after_34() {
 
 #[test]
 fn pause_of_3_s_is_safe_with_any_storage_check() {
-    for service in ServiceKind::KEYWORDS {
-        for storage in StorageCheckKind::KEYWORDS {
-            let query = format!("service={service}&pause=3&storage={storage}");
-            if Query::parse(&query).1.is_empty() {
-                assert_eq!(final_outcome(&run_query(&query)), (Some(B), Safe), "{query}");
-            }
+    let mut hits = 0;
+    for &service in ServiceKind::ALL {
+        let lock = Params { service, ..Params::default() };
+        for storage in
+            StorageCheckKind::ALL.iter().filter(|check| lock.supports_storage_check(**check))
+        {
+            let query =
+                format!("service={}&pause=3&storage={}", service.keyword(), storage.keyword());
+            assert_eq!(Query::parse(&query).1, [], "{query}");
+            assert_eq!(final_outcome(&run_query(&query)), (Some(B), Safe), "{query}");
+            hits += 1;
         }
     }
+    assert_eq!(hits, 27);
 }
 
 #[test]

@@ -4,13 +4,13 @@
 use crate::event::{Event, EventKind};
 use crate::fault::Fault;
 use crate::limits::worst_case::{
-    A, B, MICROSECOND, align_to_tick, with_max_latency, with_shared_connection, with_single_job,
+    A, B, MICROSECOND, align_to_tick, events, with_max_latency, with_shared_connection,
+    with_single_job,
 };
 use crate::protocol::{Protocol, ReleaseMode};
 use crate::random::Backoff;
 use crate::setup::{AbortPolicy, ClientSetup, RenewalPolicy, Setup};
 use crate::time::Time;
-use crate::world::{FastForward, World};
 
 /// Returns runs that cover every situation that the holder can be in. They vary the holder's
 /// behavior, its position in the wait queue, and its timing relative to the service's expiry scans.
@@ -127,21 +127,17 @@ fn worst_offsets(run: Setup, is_outage: bool) -> [Setup; 2] {
 fn last_expiry(run: &Setup) -> Option<Time> {
     // Stop at A's first retry: A has lost its lock by then, and a leader may keep retrying for
     // hours.
-    let (mut world, mut events) = (World::new(&with_single_job(without_waiter(run))), Vec::new());
-    let retries = |it: &Event| it.client() == Some(A) && it.kind == EventKind::Retrying;
-    let (mut driver, mut seen) = (FastForward::until(Time::NEVER), 0);
+    let retries = |event: &Event| event.client() == Some(A) && event.kind == EventKind::Retrying;
     // A leader has no last renewal, and faults are injected only into its first steps.
     let max_events = if run.workload.kind().is_leader() { 1_000 } else { usize::MAX };
-    while seen < max_events
-        && driver.step(&mut world, &mut events).is_continue()
-        && !events[seen..].iter().any(retries)
-    {
-        seen = events.len();
-    }
-    events.iter().rev().find_map(|event| match event.kind {
-        EventKind::Renewed { until } if event.client() == Some(A) => Some(until),
-        _ => None,
-    })
+    events(&with_single_job(without_waiter(run)))
+        .take(max_events)
+        .take_while(|event| !retries(event))
+        .filter_map(|event| match event.kind {
+            EventKind::Renewed { until } if event.client() == Some(A) => Some(until),
+            _ => None,
+        })
+        .last()
 }
 
 /// Removes client B if it starts after the holder, because its constant polling cannot affect when
