@@ -1,4 +1,7 @@
 //! Shows a preview of the run of the page or a figure while the components are still loading.
+//!
+//! The preview paints into the prerendered HTML without Leptos. The components replace that HTML
+//! instead of hydrating it, because a URL can ask for any other run.
 
 use locksim_model::StorageCheckKind;
 use locksim_params::{Query, ResolvedQuery, schema};

@@ -1,5 +1,8 @@
-//! What a run assumes, although neither its scenario's name nor its settings say so.
+//! What a run or a limit assumes, although neither its scenario's name nor its settings say so.
 
+mod limits;
+
+pub use limits::{Condition, LimitKind};
 use locksim_model::engine::StepBudget;
 use locksim_model::event::MessageTopic;
 use locksim_model::fact::MessageFate;
@@ -61,6 +64,8 @@ pub enum Assumption {
     DatabaseStops,
     /// A client's clock jump does not move its cron timer.
     UnshiftedTimer,
+    /// A limit relies on a setting or on code that a client does not have by default.
+    Condition(Condition),
 }
 
 impl Assumption {
@@ -176,7 +181,7 @@ impl Assumption {
             (
                 ImmediatePromotion | NoRestart | FullGracePeriod | OwnRetryLoop | RetriesAfterError
                 | OwnLeaseTimer | NoLeaseTimer | StretchedTimeout(_) | EarlyDeadline(_)
-                | CommandStops | DatabaseStops | UnshiftedTimer,
+                | CommandStops | DatabaseStops | UnshiftedTimer | Condition(_),
                 _,
             ) => return None,
         }
@@ -215,7 +220,7 @@ impl Assumption {
         let halts_parent = || run.is_recurring() && hits_holder(&[Crash, Pause]);
         match self {
             NoRenewal | IgnoresExpiry => run.first_attempt(ClientId::A).lease_expired_at.is_some(),
-            BareMajority | LaggingReplica | StretchedTimeout(_) => true,
+            BareMajority | LaggingReplica | StretchedTimeout(_) | Condition(_) => true,
             RenewsUntilWrite => faults(&[FaultKind::Delay]).any(|delay| {
                 let misses_renewal = delay.span.duration() > setup.renewal_interval()
                     || run.first_attempt(ClientId::A).lease_expired_at.is_some();

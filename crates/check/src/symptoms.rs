@@ -11,8 +11,7 @@ pub struct SymptomInfo {
     pub title: &'static str,
     /// The query string of the lock that most often shows the symptom.
     pub lock_query: &'static str,
-    /// Log messages from tools that the simulator does not model. Each message is paired with the
-    /// query string of the lock that the tool uses.
+    /// Log messages that no real run has recorded, each with the query string of its lock.
     pub other_messages: &'static [(&'static str, &'static str)],
     /// The possible causes, most common first.
     pub causes: &'static [Cause],
@@ -99,6 +98,7 @@ pub fn symptom_info(id: SymptomId) -> SymptomInfo {
             other_messages: &[
                 ("leader election lost", "library=client-go"),
                 ("leaderelection lost", "library=client-go"),
+                ("failed election to renew leadership on lease", "library=client-go"),
             ],
             ..info(
                 "My Kubernetes operator restarts when the API server is unavailable",
@@ -106,26 +106,51 @@ pub fn symptom_info(id: SymptomId) -> SymptomInfo {
                 &[SERVICE_OUTAGE, PROCESS_PAUSE][..],
             )
         },
-        SymptomId::PrimaryDemoted => info(
-            "Patroni demotes a healthy primary when etcd is unavailable",
-            "library=patroni",
-            &[SERVICE_OUTAGE, INVALID_SETTINGS, PROCESS_PAUSE],
-        ),
-        SymptomId::WaiterGivesUp => info(
-            "Acquiring the lock fails after a few seconds, even though nothing is broken",
-            "library=node-redlock",
-            &[TOO_FEW_ATTEMPTS, LONG_WORK, SERVICE_OUTAGE],
-        ),
+        SymptomId::PrimaryDemoted => SymptomInfo {
+            other_messages: &[
+                ("demoted self because failed to update leader lock in DCS", "library=patroni"),
+                (
+                    "demoted self because DCS is not accessible and I was a leader",
+                    "library=patroni",
+                ),
+                (
+                    "demoting self because I do not have the lock and I was a leader",
+                    "library=patroni",
+                ),
+            ],
+            ..info(
+                "Patroni demotes a healthy primary when etcd is unavailable",
+                "library=patroni",
+                &[SERVICE_OUTAGE, INVALID_SETTINGS, PROCESS_PAUSE],
+            )
+        },
+        SymptomId::WaiterGivesUp => SymptomInfo {
+            other_messages: &[
+                ("Unable to acquire lock within the time specified", "library=redis-py"),
+                ("redsync: failed to acquire lock", "library=redsync"),
+            ],
+            ..info(
+                "Acquiring the lock fails after a few seconds, even though nothing is broken",
+                "library=node-redlock",
+                &[TOO_FEW_ATTEMPTS, LONG_WORK, SERVICE_OUTAGE],
+            )
+        },
         SymptomId::JobRanTwice => info(
             "A scheduled job ran twice, on two instances",
             "library=shedlock",
             &[SCHEDULER_SKEW, LONG_WORK, PROCESS_PAUSE, CLOCK_JUMP],
         ),
-        SymptomId::LockNotOwned => info(
-            "Releasing fails because the lock is no longer owned",
-            "library=redis-py",
-            &[LONG_WORK, WRONG_THREAD, PROCESS_PAUSE, SERVICE_OUTAGE, LOCK_LOST],
-        ),
+        SymptomId::LockNotOwned => SymptomInfo {
+            other_messages: &[
+                ("Cannot extend a lock that's no longer owned", "library=redis-py"),
+                ("Cannot reacquire a lock that's no longer owned", "library=redis-py"),
+            ],
+            ..info(
+                "Releasing fails because the lock is no longer owned",
+                "library=redis-py",
+                &[LONG_WORK, WRONG_THREAD, PROCESS_PAUSE, SERVICE_OUTAGE, LOCK_LOST],
+            )
+        },
         SymptomId::PgBouncer => SymptomInfo {
             other_messages: &[("you don't own a lock of type ExclusiveLock", "service=postgres")],
             ..info(
@@ -144,15 +169,23 @@ pub fn symptom_info(id: SymptomId) -> SymptomInfo {
             "library=redisson",
             &[HOLDER_HANG, HOLDER_CRASH],
         ),
-        SymptomId::RenewalFailed => info(
-            "The lock expired even though it was being renewed",
-            "library=redisson",
-            &[SERVICE_OUTAGE, PROCESS_PAUSE, LOCK_LOST],
-        ),
+        SymptomId::RenewalFailed => SymptomInfo {
+            other_messages: &[
+                ("redsync: failed to extend lock", "library=redsync"),
+                ("Can't update locks", "library=redisson"),
+            ],
+            ..info(
+                "The lock expired even though it was being renewed",
+                "library=redisson",
+                &[SERVICE_OUTAGE, PROCESS_PAUSE, LOCK_LOST],
+            )
+        },
         SymptomId::SessionExpired => SymptomInfo {
             other_messages: &[
                 ("Session has expired", "service=zookeeper"),
                 ("Lock lost, killing child", "service=consul"),
+                ("mutex: session is expired", "library=etcd"),
+                ("election: not leader", "library=etcd&workload=leader"),
             ],
             ..info(
                 "The session expired after a long pause",

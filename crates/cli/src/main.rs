@@ -16,6 +16,7 @@ use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use clap::{Args, Parser, ValueEnum};
 use indicatif::ProgressBar;
 use locksim_analysis::Run;
+use locksim_analysis::assumption::{Assumption, LimitKind};
 use locksim_model::fault::SearchTier;
 use locksim_model::limits::{DataLoss, Limit, LimitValue, Limits, OutageLimit};
 use locksim_model::search::{Bounds, FaultKinds, Search, SearchResult};
@@ -26,6 +27,7 @@ use locksim_view::course::Exercise;
 use locksim_view::diagram;
 use locksim_view::diagram::{Diagram, Placement, Scene, Theme, svg_file};
 use locksim_view::export;
+use locksim_view::text::assumption::assuming;
 use locksim_view::text::library::validation_error;
 use locksim_view::text::limits::{ASSUMPTIONS, caveats, limit_rows};
 use locksim_view::text::search::{SearchSummary, answer_label, describe_bounds, format_run_count};
@@ -281,6 +283,18 @@ fn limits(query: &ResolvedQuery, format: Format) -> String {
                 );
             }
             let notes: Vec<&str> = [ASSUMPTIONS].into_iter().chain(caveats(lock)).collect();
+            let kinds = [
+                (LimitKind::Pause, limits.pause),
+                (LimitKind::Outage, limits.worst_outage().limit),
+                (LimitKind::Failover, limits.failover),
+            ];
+            let conditions =
+                assuming(kinds.into_iter().flat_map(|(kind, limit)| {
+                    Assumption::of_limit(query.run(), kind, limit.duration)
+                }));
+            text.extend(
+                (!conditions.is_empty()).then(|| format!("These are the limits{conditions}.\n")),
+            );
             replace_nbsp(&format!("{text}\n{}", notes.join(" ")))
         }
         Format::Json => {

@@ -1,4 +1,6 @@
 //! Runs slow computations in a web worker, which loads the same WebAssembly module as the page.
+//!
+//! A worker gets a query string, replies with JSON, and is terminated if the query changes.
 
 use std::cell::OnceCell;
 use std::sync::Arc;

@@ -1,4 +1,8 @@
 //! Chooses the tenure that decides a run, and puts the steps about it together.
+//!
+//! The steps say what happened to the holder, why its lock ended or survived, what the other client
+//! did, and how the work ended. If no single tenure explains a run, the chain falls back on its
+//! faults and the event that proves the outcome.
 
 mod jobs;
 

@@ -6,6 +6,9 @@
 //! faster than the map samples them.
 //! Each [stop](Band::stops) is therefore simulated as well, so that it always has the outcome of
 //! its band.
+//!
+//! Bisection compares the order of a run's grants and writes, because a short and a long pause can
+//! be safe while one between them is not.
 
 mod probe;
 mod site;

@@ -1,4 +1,6 @@
 //! The client view: a run as client A observes it.
+//!
+//! Text and diagram are made from the filtered run alone, so they cannot reveal the rest.
 
 use locksim_model::causes::Causes;
 use locksim_model::{ClientId, Duration, Event, EventKind, Outcome, StorageCheckKind, Time, Trace};

@@ -1,5 +1,6 @@
 //! Measures one set of settings, and turns the measurements into findings.
 
+use locksim_analysis::assumption::{Assumption, LimitKind};
 use locksim_model::limits::LimitValue;
 use locksim_model::protocol::ReleaseMode;
 use locksim_model::{Duration, JobTrigger, Outcome, Setup};
@@ -87,21 +88,29 @@ impl Diagnosis {
         self.measurement(requirement)?.limit.duration.finite()
     }
 
-    /// Returns how many runs of a regular cron job a crash can skip. The instances' timers fire
-    /// together, or differ by the stated skew.
-    pub fn runs_skipped_by_crash(&self) -> Option<u64> {
+    /// Returns how many runs of a regular cron job a crash can cost, including the one that crashes.
+    /// The instances' timers fire together, or differ by the stated skew. Returns `None` if the user
+    /// has stated a failover time, because the report then counts in time throughout.
+    pub fn runs_lost_by_crash(&self) -> Option<u64> {
         let failover = self.measurement(Requirement::FailoverTime)?;
         let run = failover.base.setup();
         let is_regular =
             run.workload.trigger() == Some(JobTrigger::Cron) && self.required.longest_gap.is_none();
-        let period = run.workload.period().filter(|_| is_regular)?;
-        // A holder that renews can crash at the end of its work, and only then does its lease run out.
-        let renewed = if run.has_renewals() { self.required.work? } else { Duration::ZERO };
-        let blocked = failover.limit.duration.finite()?.saturating_sub(period) + renewed;
-        let runs_within = |duration: Duration| duration.as_micros() / period.as_micros();
-        // Long work skips runs even without a crash.
-        let anyway = runs_within(self.required.work.unwrap_or_default());
-        Some(runs_within(blocked + self.required.skew.unwrap_or_default()).saturating_sub(anyway))
+        let period = run
+            .workload
+            .period()
+            .filter(|_| is_regular && !self.is_stated(Requirement::FailoverTime))?;
+        // A holder that renews can crash just before a run is due, and only then does its lease start.
+        let latest = period.saturating_sub(Duration::from_micros(1));
+        let renewed = if run.has_renewals() {
+            self.required.work.unwrap_or(latest).min(latest)
+        } else {
+            Duration::ZERO
+        };
+        let blocked = failover.limit.duration.finite()?.saturating_sub(period)
+            + renewed
+            + self.required.skew.unwrap_or_default();
+        Some(1 + blocked.as_micros() / period.as_micros())
     }
 
     /// Returns whether the lock got a limit, without which it does not count as checked.
@@ -144,8 +153,26 @@ impl Diagnosis {
             || self.query.is_protected().is_some() && self.protection.is_none()
     }
 
+    /// Returns what the limit for `requirement` assumes about the user's client.
+    pub fn assumptions(&self, requirement: Requirement) -> Vec<Assumption> {
+        let kind = match requirement {
+            Requirement::Work => LimitKind::Work,
+            Requirement::Pause => LimitKind::Pause,
+            Requirement::Outage => LimitKind::Outage,
+            Requirement::FailoverTime => LimitKind::Failover,
+            Requirement::Partition => LimitKind::LeaderOverlap,
+            Requirement::LibraryRules
+            | Requirement::Attempts
+            | Requirement::Period
+            | Requirement::Skew => return Vec::new(),
+        };
+        self.measurement(requirement).map_or_else(Vec::new, |measured| {
+            Assumption::of_limit(&measured.base, kind, measured.limit.duration)
+        })
+    }
+
     /// Returns the assumed settings on which the result for `requirement` depends.
-    pub fn assumptions(&self, requirement: Requirement) -> impl Iterator<Item = &'static Key> {
+    pub fn assumed_settings(&self, requirement: Requirement) -> impl Iterator<Item = &'static Key> {
         let query = &self.query;
         query.assumed.keys().filter(move |key| {
             let is_unrelated = *key == &schema::LEASE
@@ -264,7 +291,7 @@ impl Diagnosis {
 
     /// Returns whether a cron job's first scheduled run after its lease is soon enough. The limit
     /// itself also allows for an instance that is almost a period late.
-    fn recovers_on_schedule(&self, failover: &Measurement) -> bool {
+    pub(super) fn recovers_on_schedule(&self, failover: &Measurement) -> bool {
         let (run, skew) = (failover.base.setup(), self.required.skew.unwrap_or_default());
         let is_aligned = run.workload.trigger() == Some(JobTrigger::Cron) && !run.has_renewals();
         let times =
@@ -281,9 +308,10 @@ impl Diagnosis {
             let id = self.error_id(requirement, &measurement, lock.setup())?;
             // client-go rejects a deadline that outlasts the lease, whatever its retry period.
             let is_certain = if requirement == Requirement::LibraryRules {
-                self.assumptions(requirement).all(|key| key == &schema::INTERVAL)
+                self.assumed_settings(requirement).all(|key| key == &schema::INTERVAL)
             } else {
-                self.assumptions(requirement).all(|key| self.fails_either_way(requirement, key))
+                self.assumed_settings(requirement)
+                    .all(|key| self.fails_either_way(requirement, key))
             };
             Some(Finding {
                 id,

@@ -44,7 +44,7 @@ use locksim_params::library::syntax::Unmodeled;
 use locksim_params::{Params, Resolved, schema};
 use propose::propose;
 use requirement::RequiredValues;
-pub use requirement::{Measurement, Requirement, effective_settings};
+pub use requirement::{Measurement, Requirement, effective_settings, with_margin};
 pub use tradeoff::{LeaseTradeoff, lease_tradeoffs};
 pub use tuning::drift_tolerance;
 
@@ -93,7 +93,7 @@ pub fn assess(query: &CheckQuery) -> Assessment {
 /// Adds the 50% safety margin to `duration` and rounds the result up, for example to derive a
 /// timeout from a work duration.
 pub fn round_up_with_margin(duration: Duration) -> Duration {
-    rounding::round_up(requirement::with_margin(duration))
+    rounding::round_up(with_margin(duration))
 }
 
 /// Returns `run` with lock settings that meet the requirements of [`CheckQuery::of_run`]. The
@@ -169,7 +169,15 @@ impl Assessment {
         };
         let required =
             Some(current.required_with_unknown()).filter(is_decidable).unwrap_or(current.required);
-        let Some(lock) = propose(&query.run(), required) else {
+        // A fix is judged like the user's own settings, which get no error for timers that drift apart.
+        let on_schedule = || {
+            query.is_applicable(RequirementKey::Skew).then_some(())?;
+            let lock = propose(&query.run(), required.waiving(Requirement::FailoverTime))?;
+            current
+                .recovers_on_schedule(&required.measure(Requirement::FailoverTime, &lock))
+                .then_some(lock)
+        };
+        let Some(lock) = propose(&query.run(), required).or_else(on_schedule) else {
             self.conflict = current.may_have_errors().then(|| Conflict::of(&query.run(), required));
             return;
         };

@@ -396,8 +396,8 @@ pub fn effective_settings(lock: &Resolved) -> Resolved {
     if adjusted == *lock.params() { *lock } else { adjusted.resolve() }
 }
 
-/// Gives a leader a timer of its own if its library reports no lost lock. The limits presume one, as
-/// the library's note says.
+/// Gives a leader a timer of its own if its library reports no lost lock. The limits presume one, and
+/// say so.
 fn with_lease_timer(lock: &Resolved) -> Resolved {
     if lock.setup().has_unaware_leaders() {
         lock.edit(|params| params.abort_on_lease_loss = true)

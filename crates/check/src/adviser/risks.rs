@@ -38,6 +38,8 @@ const SHARED_LOCK: &[Property] = &[
 pub fn risks(query: &CheckQuery, required: RequiredValues) -> Vec<Finding> {
     let base = required.base_run(&query.run()).edit(|params| {
         params.storage = StorageCheckKind::Unchecked;
+        // The limits presume a leader’s own timer, but its risks are those without one.
+        params.abort_on_lease_loss &= !query.run().setup().has_unaware_leaders();
         params.recheck &= !query.lacks(&schema::RECHECK);
     });
     let lock = Scenarios { query, required, base };
@@ -265,7 +267,7 @@ impl Scenarios<'_> {
     fn partition(&self) -> Option<Resolved> {
         let profile = self.setup().profile();
         let is_exposed = (self.setup().has_renewals() || !profile.has_lease())
-            && !self.params().workload.is_leader();
+            && (!self.params().workload.is_leader() || self.setup().has_unaware_leaders());
         let expiry = if profile.has_lease() { self.lease()? } else { profile.keepalive() };
         let duration = Extent::For(expiry.min(*ranges::FAULT.end() / 2) * 2);
         let fault = Fault::new(FaultKind::Partition, Target::Connection(A, None), duration);

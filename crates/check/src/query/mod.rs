@@ -194,6 +194,20 @@ impl CheckQuery {
         CheckQuery { unknown: open.map(|it| it.key).collect(), ..next }
     }
 
+    /// Returns the query for a lock of which only the name is known. A leader's three durations are
+    /// chosen together, and usually left alone, so they are assumed. Any other lease is unknown.
+    #[must_use]
+    pub fn without_durations(self) -> CheckQuery {
+        if self.lock.library_field(&schema::DEADLINE).is_some() {
+            CheckQuery {
+                assumed: KeySet::from_iter([&schema::LEASE, &schema::DEADLINE, &schema::INTERVAL]),
+                ..self
+            }
+        } else {
+            CheckQuery { unknown: self.unknown.with(&schema::LEASE), ..self }
+        }
+    }
+
     /// Returns the query with one setting changed, which is then no longer unknown.
     #[must_use]
     pub fn with_value(self, key: &Key, value: Value) -> CheckQuery {

@@ -419,7 +419,9 @@ impl<'a> Scan<'a> {
         {
             return vec![fixed(unset)];
         }
-        let own = match to_url_value(option.key, interpreted.value) {
+        let raised = option.if_zero.filter(|_| interpreted.value == OptionValue::Seconds(0.0));
+        let raised = raised.map(|value| Ok((value.into(), "the library raises 0 to this minimum")));
+        let own = match raised.unwrap_or_else(|| to_url_value(option.key, interpreted.value)) {
             Ok((value, _)) if is_fallback => Reading {
                 fallback: Some(value),
                 ..unknown(option.key, "it can be overridden from outside")
@@ -449,6 +451,23 @@ impl<'a> Scan<'a> {
                     .iter()
                     .any(|at| matches!(self.source.at(at + 1), ":" | "="))
             })
+    }
+
+    /// Returns whether an option has the name or the value of the setting that cancels it.
+    fn repeats_setting(&self, lock: usize, found: &Occurrence) -> bool {
+        let source = &self.source;
+        let value = |option| {
+            interpret(source, option)
+                .filter(|read| {
+                    !read.expression.as_ref().is_some_and(|expression| expression.is_fallback)
+                })
+                .map(|read| read.value)
+        };
+        let claims = found.option.unless_same_as.map(|key| self.claims(lock, key));
+        claims.into_iter().flatten().any(|(setting, _)| {
+            source.slice(&setting.value) == source.slice(&found.value)
+                || value(found).is_some() && value(found) == value(setting)
+        })
     }
 
     pub fn found_lock(&self, ordinal: usize) -> FoundLock {
@@ -499,7 +518,7 @@ impl<'a> Scan<'a> {
         let others = self
             .options_of(Some(ordinal))
             .chain(outside)
-            .filter(|found| found.option.key.is_none());
+            .filter(|found| found.option.key.is_none() && !self.repeats_setting(ordinal, found));
         let others: Vec<&Occurrence> = others.take(MAX_OCCURRENCES).filter(is_on).collect();
         readings.extend(others.iter().flat_map(|found| self.readings(found, true)));
         let has_release = readings.iter().any(|reading| reading.key == Some(&schema::RELEASE));

@@ -1,11 +1,12 @@
 //! The short answer: where a lock breaks, which requirements it meets, and what was not checked.
 
+use locksim_analysis::assumption::Assumption;
 use locksim_model::limits::LimitValue;
 use locksim_model::{ClientId, Duration, FaultKind, JobTrigger, OutageMode, Setup, WorkloadKind};
-use locksim_params::library::LibraryId;
 use locksim_params::library::syntax::Unmodeled;
 use locksim_params::{Key, Keyword, ranges, schema};
 use locksim_view::Resource;
+use locksim_view::text::assumption::assuming;
 use locksim_view::text::limits::format_exact_nowrap;
 use locksim_view::text::{capitalize, format_approx, join_with_and};
 
@@ -13,15 +14,19 @@ use super::changes::setting_name;
 use super::findings::{after_crash, describe_requirement};
 use super::form::format_setting_for_prose;
 use super::table::rounded_limit;
+use super::tradeoffs::describe_lost_runs;
 use super::{LinkedText, Unchecked};
-use crate::adviser::{Diagnosis, FindingId, Requirement, SkipReason};
+use crate::adviser::{Assessment, Diagnosis, FindingId, Requirement, SkipReason};
 use crate::query::{CheckQuery, RequirementKey, Setting};
 
 /// Returns the sentences that say where the lock breaks, each with its run if it has one.
 pub fn limits(diagnosis: &Diagnosis) -> Vec<LinkedText> {
     let query = &diagnosis.query;
     let sentences: Vec<LinkedText> =
-        [exclusion_limit(diagnosis), failover_limit(diagnosis)].into_iter().flatten().collect();
+        [exclusion_limit(diagnosis), failover_limit(diagnosis), overlap_limit(diagnosis)]
+            .into_iter()
+            .flatten()
+            .collect();
     let lease = query.run().setup().profile().lease().filter(|_| !query.lacks(&schema::LEASE));
     match lease.filter(|_| sentences.is_empty() && !query.unmodeled.contains(Unmodeled::QueuedJob))
     {
@@ -43,7 +48,7 @@ fn exclusion_limit(diagnosis: &Diagnosis) -> Option<LinkedText> {
     let (requirement, limit) = limits.find_map(|requirement| {
         Some((requirement, rounded_limit(requirement, diagnosis.measurement(requirement)?)?))
     })?;
-    let limit = format_exact_nowrap(limit);
+    let limit = format_exact_nowrap(limit) + &assuming(diagnosis.assumptions(requirement));
     let text = match (requirement, diagnosis.query.lock.workload) {
         (Requirement::Work, WorkloadKind::Cron) => {
             format!("Two runs can overlap if work and pauses exceed {limit}.")
@@ -78,17 +83,39 @@ fn failover_limit(diagnosis: &Diagnosis) -> Option<LinkedText> {
         LimitValue::Unbounded => "until someone releases the lock".into(),
         LimitValue::Impossible | LimitValue::Unknown => return None,
     };
+    let assumptions = diagnosis.assumptions(Requirement::FailoverTime);
+    let time = time + &assuming(assumptions.clone());
     let cause = capitalize(after_crash(&diagnosis.query.lock));
     let text = match diagnosis.query.lock.workload {
         WorkloadKind::Cron if failover.base.params().every == *ranges::EVERY.end() => {
             "After a crash, the job does not run until it is next due after the lock has expired."
                 .into()
         }
-        WorkloadKind::Cron => format!("{cause}, the job does not run {time}."),
+        WorkloadKind::Cron => match diagnosis.runs_lost_by_crash() {
+            Some(count) => {
+                let timers =
+                    (!diagnosis.is_stated(Requirement::Skew)).then_some(Assumption::AlignedTimers);
+                format!(
+                    "{cause}, the job misses {}{}.",
+                    describe_lost_runs(count),
+                    assuming(assumptions.into_iter().chain(timers))
+                )
+            }
+            None => format!("{cause}, the job does not run {time}."),
+        },
         WorkloadKind::Leader => format!("{cause}, there is no leader {time}."),
         WorkloadKind::Update => format!("{cause}, others are blocked {time}."),
     };
     Some(LinkedText { text, query: failover.witness().map(|run| run.print_minimal()) })
+}
+
+/// Says that only the application prevents split brain, if the library does not.
+fn overlap_limit(diagnosis: &Diagnosis) -> Option<LinkedText> {
+    let assumptions = diagnosis.assumptions(Requirement::Partition);
+    let is_conditional = diagnosis.limit(Requirement::Partition)?.is_zero()
+        && assumptions.contains(&Assumption::OwnLeaseTimer);
+    let text = format!("A partition causes no split brain{}.", assuming(assumptions));
+    is_conditional.then_some(LinkedText { text, query: None })
 }
 
 /// Names the assumed settings on which the answer depends, if there are any.
@@ -100,7 +127,7 @@ pub fn condition(diagnosis: &Diagnosis) -> Option<String> {
             .iter()
             .map(|entry| entry.0)
             .filter(|requirement| is_prominent(diagnosis, *requirement));
-        shown.any(|requirement| diagnosis.assumptions(requirement).any(|other| other == *key))
+        shown.any(|requirement| diagnosis.assumed_settings(requirement).any(|other| other == *key))
     };
     let describe = |key| {
         let setting = Setting::of(key, lock);
@@ -112,26 +139,31 @@ pub fn condition(diagnosis: &Diagnosis) -> Option<String> {
         }
     };
     let keys: Vec<&Key> = diagnosis.query.assumed.keys().filter(matters).collect();
-    let mut clauses: Vec<String> = keys.iter().copied().map(describe).collect();
+    let clauses: Vec<String> = keys.iter().copied().map(describe).collect();
     let names: Vec<String> = keys.iter().map(|key| format!("{}=…", key.name)).collect();
     let names = join_with_and(&names);
-    let open = if keys.is_empty() {
-        String::new()
-    } else if diagnosis.is_incomplete() {
+    let open = if diagnosis.is_incomplete() {
         format!(" Until you state {names}, a missed requirement counts as not checked.")
     } else {
         format!(" Otherwise, state {names}")
     };
-    // An older session may be about to renew, and then tolerates only as much as for long work.
-    let is_brief =
-        diagnosis.query.required_value(RequirementKey::Work).is_some_and(|work| work < lock.lease);
-    let needs_new_session = lock.library == Some(LibraryId::Etcd)
-        && is_brief
-        && diagnosis.limit(Requirement::Pause).is_some();
-    let new_session =
-        "each lock gets a new session (goroutines that share one do not exclude each other)";
-    clauses.extend(needs_new_session.then(|| new_session.into()));
     (!clauses.is_empty()).then(|| format!("This holds if {}.{open}", join_with_and(&clauses)))
+}
+
+/// Says what a fix relies on, unless its gain does, and what can no longer be checked after it.
+pub fn conditions_of_fix(assessment: &Assessment, has_gain: bool) -> Vec<String> {
+    let (fixed, before) = (assessment.after_fix(), unchecked(&assessment.current));
+    let requirements = assessment
+        .fixed_findings()
+        .filter_map(|finding| finding.requirement)
+        .filter(|requirement| !has_gain || !Requirement::TOLERANCES.contains(requirement));
+    let clause = assuming(requirements.flat_map(|requirement| fixed.assumptions(requirement)));
+    let open = unchecked(fixed).into_iter().filter(|entry| !before.contains(entry));
+    (!clause.is_empty())
+        .then(|| format!("That is enough{clause}."))
+        .into_iter()
+        .chain(open.map(|entry| entry.text))
+        .collect()
 }
 
 /// Returns whether the short answer covers `requirement`.
@@ -158,12 +190,13 @@ pub fn meets_requirements(diagnosis: &Diagnosis) -> bool {
 /// Names the stated requirements that are met, and those that are missed without a finding of their
 /// own, because it is allowed or follows from another.
 pub fn requirement_results(diagnosis: &Diagnosis) -> Vec<String> {
-    let (mut met, mut missed) = (Vec::new(), Vec::new());
+    let (mut met, mut missed, mut assumptions) = (Vec::new(), Vec::new(), Vec::new());
     for (requirement, measurement) in
         diagnosis.measurements.iter().filter(|entry| diagnosis.is_stated(entry.0))
     {
         let goal = describe_requirement(diagnosis, *requirement);
         if !measurement.fails() {
+            assumptions.extend(diagnosis.assumptions(*requirement));
             met.push(match requirement {
                 Requirement::Work if diagnosis.query.lock.once => {
                     format!("keeps runs apart for {goal}")
@@ -183,14 +216,14 @@ pub fn requirement_results(diagnosis: &Diagnosis) -> Vec<String> {
     }
     let is_protected = diagnosis.protection.is_some_and(|protection| !protection.fails())
         && diagnosis.finding(FindingId::LockNotNeeded).is_none();
-    let sentence = |start, parts: &[String]| {
-        (!parts.is_empty()).then(|| format!("{start} {}.", join_with_and(parts)))
+    let sentence = |start, parts: &[String], end: &str| {
+        (!parts.is_empty()).then(|| format!("{start} {}{end}.", join_with_and(parts)))
     };
     let protection =
         is_protected.then(|| "Your storage check rejects a stale or repeated request.".into());
     [
-        sentence("The lock", &met),
-        sentence("Missed:", &missed),
+        sentence("The lock", &met, &assuming(assumptions)),
+        sentence("Missed:", &missed, ""),
         repetition_by_pause(diagnosis),
         protection,
     ]
@@ -297,7 +330,7 @@ pub fn describe_reason(reason: SkipReason, query: &CheckQuery) -> String {
             Unmodeled::QueuedJob => "for a queued job, the mutex covers only the dispatch",
             Unmodeled::ErrorPolicy => "with this error policy, a holder may keep working while its connection is suspended",
             Unmodeled::Provider => "only ShedLock’s SQL providers are modeled",
-            Unmodeled::OwnClient => "the request timeout of the lock’s own client is unknown",
+            Unmodeled::OwnClient => "the lock’s request timeout is not known to be half of RenewDeadline",
             Unmodeled::Timeouts => "the client’s own timeouts and retries are not modeled",
             Unmodeled::Backoff => "the waiter’s own backoff or time limit is not modeled",
             Unmodeled::RenewalOptions => "options that change when a renewal succeeds are not modeled",

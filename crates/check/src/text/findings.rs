@@ -7,6 +7,7 @@ use locksim_params::library::NoteTopic;
 use locksim_params::library::syntax::Unmodeled;
 use locksim_params::{Keyword, Params, Resolved, ranges, schema};
 use locksim_view::Resource;
+use locksim_view::text::assumption::assuming;
 use locksim_view::text::library::{child_process_caveat, validation_error};
 use locksim_view::text::limits::{format_exact_nowrap, outage_condition, round_down, round_up};
 use locksim_view::text::{backend_name, capitalize};
@@ -219,13 +220,17 @@ impl Context<'_> {
                 "two leaders can be active, unless your client has a request timeout",
                 SLOW_RELEASE,
             ),
-            FindingId::LowMargin => wording(
-                "the safety margin is small",
-                format!(
-                    "Your settings tolerate {}, but not 50% more.",
-                    self.required(self.finding.requirement.unwrap_or(Requirement::Work))
-                ),
-            ),
+            FindingId::LowMargin => {
+                let tight = self.finding.requirement.unwrap_or(Requirement::Work);
+                wording(
+                    "the safety margin is small",
+                    format!(
+                        "Your settings tolerate {}, but not 50% more{}.",
+                        self.required(tight),
+                        assuming(self.diagnosis.assumptions(tight))
+                    ),
+                )
+            }
             FindingId::JobCanRepeat => self.repeated_job(&period),
             FindingId::ClientClocks => wording(
                 "an instance with a fast clock can take a lock that is still held",
@@ -404,8 +409,9 @@ impl Context<'_> {
         let condition = mode.map(|it| format!(" {}", outage_condition(it))).unwrap_or_default();
         let explanation = match self.limit(requirement) {
             LimitValue::Finite(it) if round_down(it) > Duration::ZERO => format!(
-                "In the worst case, your settings tolerate only {}{condition}.{}",
+                "In the worst case, your settings tolerate only {}{condition}{}.{}",
                 self.tolerance(requirement),
+                assuming(self.diagnosis.assumptions(requirement)),
                 self.session_cap()
             ),
             LimitValue::Unknown => {

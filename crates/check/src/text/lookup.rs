@@ -1,7 +1,7 @@
 //! Maps a log line or a tool name to a lock and a symptom.
 
 use locksim_model::ServiceKind;
-use locksim_params::library::{LibrarySpec, SymptomId};
+use locksim_params::library::{LibraryId, LibrarySpec, SymptomId};
 use locksim_params::{Keyword, Params, schema};
 use locksim_view::text::service_name;
 
@@ -30,6 +30,53 @@ const OTHER_TOOLS: [(&str, Option<ServiceKind>); 19] = [
     ("Hazelcast", None),
     ("Service Bus", None),
     ("Quartz", None),
+];
+
+/// The messages with which libraries reject their settings, each with the rule and its reason.
+const RULE_MESSAGES: [(LibraryId, &[&str], &str); 7] = [
+    (
+        LibraryId::ClientGo,
+        &["leaseDuration must be greater than renewDeadline"],
+        "LeaseDuration must exceed RenewDeadline, so that a leader that cannot renew steps down before another takes over.",
+    ),
+    (
+        LibraryId::ClientGo,
+        &["renewDeadline must be greater than retryPeriod"],
+        "RenewDeadline must exceed 1.2 times RetryPeriod, so that a leader can retry a renewal before it steps down.",
+    ),
+    (
+        LibraryId::ClientGo,
+        &[
+            "leaseDuration must be greater than zero",
+            "renewDeadline must be greater than zero",
+            "retryPeriod must be greater than zero",
+        ],
+        "All three durations must be positive, and LeaderElectionConfig has no defaults for them.",
+    ),
+    (
+        LibraryId::ShedLock,
+        &["lockAtLeastFor is longer than lockAtMostFor"],
+        "lockAtLeastFor must not exceed lockAtMostFor, because the lock would expire before its minimum hold ends.",
+    ),
+    (
+        LibraryId::ShedLock,
+        &["KeepAliveLockProvider with lockAtMostFor shorter than"],
+        "KeepAliveLockProvider needs a lockAtMostFor of at least 30 s. It renews after half of that, which leaves the other half for delays.",
+    ),
+    (
+        LibraryId::NodeRedlock,
+        &["at least 100ms greater than the automaticExtensionThreshold"],
+        "The duration must exceed automaticExtensionThreshold by 100 ms, because using() renews whenever only that threshold is left.",
+    ),
+    (
+        LibraryId::Patroni,
+        &[
+            "can't be smaller than 20, adjusting",
+            "can't be smaller than 3, adjusting",
+            "can't be smaller than 1, adjusting",
+        ],
+        "ttl, retry_timeout and loop_wait must be at least 20 s, 3 s and 1 s, so Patroni uses that minimum instead of your value.",
+    ),
 ];
 
 /// The lock that stands for any lease with a timeout: a server expires it, and nothing renews it.
@@ -78,9 +125,9 @@ impl Match {
         if is_same {
             return CheckQuery { symptom: self.symptom, ..*query };
         }
-        let mut next = query.with_lock(self.lock);
-        // A message or a name says nothing about the lease, or about how the lock is acquired.
-        next.unknown = next.unknown.with(&schema::LEASE);
+        let mut next = query.with_lock(self.lock).without_durations();
+        // A message or a name says nothing about how the lock is acquired.
+
         if self.lock.library_field(&schema::RENEW).is_some() && self.symptom.is_some() {
             next.unknown = next.unknown.with(&schema::RENEW);
         }
@@ -125,6 +172,17 @@ pub fn unsupported_tool(text: &str) -> Option<(&'static str, String)> {
     Some((tool, service.map_or(GENERIC_LEASE.into(), |it| format!("service={}", it.keyword()))))
 }
 
+/// Returns the library whose validation error `text` contains, and the rule with its reason.
+pub fn violated_rule(text: &str) -> Option<(LibraryId, &'static str)> {
+    let words = searched_part(text);
+    RULE_MESSAGES.into_iter().find_map(|(library, messages, rule)| {
+        messages
+            .iter()
+            .any(|message| words.contains(&normalize(message)))
+            .then_some((library, rule))
+    })
+}
+
 /// Looks up a log line or tool name. Returns `None` if `text` is too short to match.
 pub fn look_up(text: &str) -> Option<LookupResult> {
     let typed = searched_part(text);
@@ -142,6 +200,12 @@ pub fn look_up(text: &str) -> Option<LookupResult> {
             is_certain: false,
         })
     };
+    if let Some((library, rule)) = violated_rule(text) {
+        return found(
+            rule,
+            vec![Match::new(default_lock(Some(library), library.spec().service), None)],
+        );
+    }
     let quoted = known_messages().filter(|(text, _)| has(text)).map(|(_, it)| it).collect();
     if let Some(found) = found("We recognize this message.", quoted) {
         return Some(LookupResult { is_certain: found.matches.len() == 1, ..found });

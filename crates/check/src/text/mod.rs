@@ -173,7 +173,10 @@ impl Report {
             is_met,
             condition: answer::condition(current),
             unchecked: answer::unchecked(current),
-            fix: FixText::of(assessment),
+            fix: FixText::of(assessment).map(|mut fix| {
+                fix.notes.extend(answer::conditions_of_fix(assessment, fix.gain.is_some()));
+                fix
+            }),
             conflict: assessment
                 .conflict
                 .map(|conflict| recommendations::describe_conflict(&conflict, current)),

@@ -6,6 +6,7 @@ use locksim_model::{Duration, StorageCheckKind};
 use locksim_params::library::NoteTopic;
 use locksim_params::{Resolved, ranges};
 use locksim_view::Resource;
+use locksim_view::text::assumption::describe_assumption;
 use locksim_view::text::limits::{format_exact_nowrap, outage_condition, round_down, round_up};
 use serde::{Deserialize, Serialize};
 
@@ -184,7 +185,7 @@ fn note(assessment: &Assessment, requirement: Requirement, current: &Measurement
                 .chain(lock.notes_on(NoteTopic::Skew).filter(|_| lock.once))
                 .collect()
         }
-        Requirement::Partition => notes_on(NoteTopic::Partition).collect(),
+
         Requirement::Attempts if lock.tries.is_some() => vec![
             "This is a lower bound, with the shortest retry delays and no latency. Most waiters try for longer.",
         ],
@@ -192,9 +193,17 @@ fn note(assessment: &Assessment, requirement: Requirement, current: &Measurement
         | Requirement::Work
         | Requirement::Attempts
         | Requirement::Period
+        | Requirement::Partition
         | Requirement::Pause => Vec::new(),
     };
-    notes.join(" ")
+    let mut assumptions = assessment.current.assumptions(requirement);
+    assumptions.retain(|_| current.limit.duration != LimitValue::Impossible);
+    assumptions
+        .into_iter()
+        .map(describe_assumption)
+        .chain(notes.into_iter().map(String::from))
+        .collect::<Vec<String>>()
+        .join(" ")
 }
 
 fn protection_row(assessment: &Assessment) -> Option<Row> {

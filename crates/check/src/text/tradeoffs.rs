@@ -2,6 +2,7 @@
 
 use locksim_params::ranges;
 use locksim_params::schema::{self, name};
+use locksim_view::text::assumption::assuming;
 use locksim_view::text::capitalize;
 use locksim_view::text::limits::{format_exact_nowrap, round_up};
 
@@ -9,6 +10,7 @@ use super::findings::{FindingText, after_crash};
 use super::table::rounded_limit;
 use crate::adviser::{
     Diagnosis, Finding, FindingId, Requirement, Severity, drift_tolerance, effective_settings,
+    with_margin,
 };
 use crate::query::{Setting, changed_settings};
 
@@ -52,7 +54,8 @@ pub fn describe_gain(current: &Diagnosis, proposed: &Diagnosis) -> Option<String
         let (before, after) = (limit(current).unwrap_or_default(), limit(proposed)?);
         let [from, to] = [before, after].map(format_exact_nowrap);
         let required = proposed.measurement(requirement)?.required;
-        let margin = required.filter(|required| before < *required && *required * 3 / 2 <= after);
+        let margin =
+            required.filter(|required| before < *required && with_margin(*required) <= after);
         let margin = margin
             .map(|required| format!(" (your {} plus a margin)", format_exact_nowrap(required)));
         (before < after).then(|| {
@@ -67,25 +70,20 @@ pub fn describe_gain(current: &Diagnosis, proposed: &Diagnosis) -> Option<String
         let room = drift_tolerance(&proposed.query.run())
             .filter(|percent| *percent > 0 && drift(current, proposed).is_none())
             .map(|percent| format!(" The lease leaves {percent}% of room for clock drift."));
-        format!("The leader then survives {}.{}", gains.join(", and "), room.unwrap_or_default())
+        format!(
+            "The leader then survives {}{}.{}",
+            gains.join(", and "),
+            assuming(faults.iter().flat_map(|fault| proposed.assumptions(fault.0))),
+            room.unwrap_or_default()
+        )
     })
 }
 
-/// Returns the cost of a longer lease for a cron job, given the runs that a crash skips.
-fn more_skipped_runs(before: u64, after: u64) -> String {
-    let runs = |count| match count {
-        0 => "no run".into(),
-        1 => "one run".into(),
-        _ => format!("{count} runs"),
-    };
-    if before < after {
-        format!(
-            "A crash now skips up to {} of the job. Before, it skipped {}.",
-            runs(after),
-            runs(before)
-        )
-    } else {
-        "After a crash, the lock stays held for longer, but no more runs are skipped.".into()
+/// Describes the runs of a cron job that a crash costs.
+pub fn describe_lost_runs(count: u64) -> String {
+    match count {
+        1 => "only the run that crashed".into(),
+        _ => format!("up to {count} runs, including the one that crashed"),
     }
 }
 
@@ -100,10 +98,15 @@ fn slower_failover(current: &Diagnosis, proposed: &Diagnosis) -> Option<String> 
     if proposed.query.longest_gap.unwrap_or(lock.every) == *ranges::EVERY.end() {
         return Some("After a crash, the lock stays held for longer.".into());
     }
-    if let Some((before, after)) =
-        current.runs_skipped_by_crash().zip(proposed.runs_skipped_by_crash())
-    {
-        return Some(more_skipped_runs(before, after));
+    if let Some((before, after)) = current.runs_lost_by_crash().zip(proposed.runs_lost_by_crash()) {
+        return Some(if before < after {
+            format!(
+                "After a crash, the job now misses {}, instead of {before}.",
+                describe_lost_runs(after)
+            )
+        } else {
+            "After a crash, the lock stays held for longer, but no more runs are missed.".into()
+        });
     }
     let may_be_left = !lock.workload.repeats() && !proposed.query.run().setup().has_renewals();
     let cause = capitalize(after_crash(&lock))

@@ -510,3 +510,18 @@ fn example_of_short_acquire_timeout_keeps_work_within_lease() {
     let fixed = example.proposed.expect("more attempts should help");
     assert_eq!(Outcome::of(fixed.setup()).class(), OutcomeClass::Safe);
 }
+
+#[test]
+fn runs_lost_by_a_crash_are_those_that_a_run_misses() {
+    for lock in [
+        "laravel&every=1h&lease=120m",
+        "laravel&every=1h&lease=270m",
+        "shedlock&every=1m&lease=30",
+        "shedlock&every=1m&lease=70",
+    ] {
+        let counted = assessment(&format!("library={lock}")).current.runs_lost_by_crash();
+        let run =
+            locksim_test_support::run_query(&format!("library={lock}&scenario=crash&starts=0,0"));
+        assert_eq!(counted, Some(run.outcome.missed.into()), "{lock}");
+    }
+}

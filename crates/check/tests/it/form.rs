@@ -147,7 +147,9 @@ fn known_message_in_log_line_matches_library_and_symptom() {
     }
     assert_eq!(
         lookup_queries("error: leader election lost").1,
-        ["library=client-go&lease=unknown&work=3&symptom=leader-election-lost"]
+        [
+            "library=client-go&lease=assumed&interval=assumed&deadline=assumed&work=3&symptom=leader-election-lost"
+        ]
     );
 }
 

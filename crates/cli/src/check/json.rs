@@ -7,6 +7,7 @@ use locksim_check::symptoms::symptom_info;
 use locksim_check::text::excerpt::NOT_MODELED;
 use locksim_check::text::{AdviceText, FindingText, describe_reason};
 use locksim_params::{Keyword, Resolved};
+use locksim_view::text::assumption::describe_assumption;
 use serde_json::{Map, Value, json};
 
 use super::CheckedLock;
@@ -98,10 +99,10 @@ fn requirements(assessment: &Assessment) -> Map<String, Value> {
     };
     let (current, fixed) = (&assessment.current, assessment.proposed.as_ref());
     let requirements = current.measurements.iter().map(|(requirement, now)| {
-        let proposed = fixed.and_then(|it| it.measurement(*requirement));
+        let proposed = fixed.and_then(|it| it.measurement(*requirement)); let assumptions: Vec<String> = current.assumptions(*requirement).into_iter().map(describe_assumption).collect();
         (
             requirement.keyword().into(),
-            json!({ "now": limit(now), "proposed": proposed.map(limit) }),
+            json!({ "now": limit(now), "proposed": proposed.map(limit), "assumptions": assumptions }),
         )
     });
     let protection = current.protection.map(|now| {

@@ -17,7 +17,7 @@ use locksim_check::reader::FoundLock;
 use locksim_check::symptoms::symptom_info;
 use locksim_check::text::Report;
 use locksim_check::text::excerpt::STRAY_COMMENT;
-use locksim_check::text::lookup::{look_up, unsupported_tool};
+use locksim_check::text::lookup::{look_up, unsupported_tool, violated_rule};
 use locksim_params::library::LibrarySpec;
 use locksim_params::{Keyword, Notice, schema};
 
@@ -151,6 +151,9 @@ impl<'a> Session<'a> {
 
     /// Checks the lock that logs the error message in `text`, or reports that there is no lock.
     fn check_message(&mut self, text: &str) {
+        if let Some((_, rule)) = violated_rule(text) {
+            return self.reject(&format!("{rule} For a fix, check the file that has your values."));
+        }
         let known = look_up(text).filter(|result| result.is_certain);
         if let Some(symptom) = known.as_ref().and_then(|result| result.matches.first()) {
             let lock = symptom.apply_to(&CheckQuery::parse("").0).print();
@@ -182,7 +185,10 @@ impl<'a> Session<'a> {
             _ if names_lock(&self.pairs) => self.check_lock(None, &self.pairs.clone()),
             Some(lock) => self.check_lock(
                 None,
-                &Input::merge_pairs(&format!("{lock}&lease=unknown"), &self.pairs),
+                &Input::merge_pairs(
+                    &CheckQuery::parse(lock).0.without_durations().print(),
+                    &self.pairs,
+                ),
             ),
             None => self.reject("there is no lock to check. Give a path, library=… or service=…."),
         }

@@ -231,3 +231,18 @@ fn redisson_leader_is_sized_with_a_timer_of_its_own() {
     let report = String::from_utf8_lossy(&output.stdout);
     assert!(report.contains("Set lockWatchdogTimeout to 59.9 s"), "{report}");
 }
+
+#[test]
+fn readme_shows_the_output_of_its_check() {
+    let readme = include_str!("../../../../README.md");
+    let arguments =
+        readme.lines().find_map(|line| line.strip_prefix("locksim ")).expect("a command");
+    let output = Command::new(env!("CARGO_BIN_EXE_locksim"))
+        .current_dir("../..")
+        .args(arguments.split(' '))
+        .output()
+        .expect("locksim should start");
+    let printed = text(&output.stdout);
+    assert!(readme.contains(&format!("```text\n{printed}```")), "{printed}");
+    assert_eq!(output.status.code(), Some(1));
+}

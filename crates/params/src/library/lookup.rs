@@ -3,7 +3,7 @@
 use locksim_model::{Duration, ServiceKind, Setup};
 
 use super::settings::Rule;
-use super::{Field, LibraryId, LibrarySpec, Note, NoteTopic, Relation};
+use super::{Field, LibraryId, LibrarySpec, NoteTopic, Relation};
 use crate::{Key, Keyword, Params, Query};
 
 impl LibraryId {
@@ -74,9 +74,9 @@ impl Params {
     /// stop a leader.
     pub fn needs_own_lease_timer(&self) -> bool {
         self.service == ServiceKind::ShedLock
-            || self
-                .notes_on(NoteTopic::Partition)
-                .any(|text| text == Note::LOCK_LOSS_UNREPORTED.text)
+            || self.library().is_some_and(|library| {
+                matches!(library.id, LibraryId::Redisson | LibraryId::Laravel)
+            })
     }
 
     /// Applies the settings and the client behavior of the selected library, if any, to `setup`.

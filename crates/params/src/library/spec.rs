@@ -189,22 +189,6 @@ pub struct Note {
     pub text: &'static str,
 }
 
-impl Note {
-    /// The warning for a library that never notifies the application when its lock is lost.
-    pub(super) const LOCK_LOSS_UNREPORTED: Note = Note {
-        topic: NoteTopic::Partition,
-        text: "This requires your own timer to stop the leader, because the library does not \
-            report that the lock was lost.",
-    };
-
-    /// The note for a library that leaves the timing of renewals to the application.
-    pub(super) const OWN_RENEWAL_TIMER: Note = Note {
-        topic: NoteTopic::Renewal,
-        text: "Unless you state a renewal interval (interval), the limits assume that you renew \
-            after each third of the lease.",
-    };
-}
-
 /// The part of the checker's report to which a note is attached.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub enum NoteTopic {
@@ -219,8 +203,6 @@ pub enum NoteTopic {
     Outage,
     /// The reason that a restart in an outage may be acceptable.
     OutageAlternative,
-    /// The duration of a split brain after a network partition.
-    Partition,
     /// The hint for the failover time input field. The note must be only a few words long.
     FailoverField,
     /// The failover time.

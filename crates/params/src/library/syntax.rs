@@ -18,7 +18,7 @@ keyword_enum! {
         ErrorPolicy = "error-policy",
         /// A ShedLock provider for a store other than a SQL database.
         Provider = "provider",
-        /// A client-go lock whose requests may have no timeout.
+        /// A client-go lock whose requests may have another timeout than half of `RenewDeadline`.
         OwnClient = "own-client",
         /// Request timeouts or retries other than those of the example client.
         Timeouts = "timeouts",
@@ -185,6 +185,10 @@ pub struct OptionSyntax {
     pub implies: Option<(&'static Key, &'static str)>,
     /// The URL parameter and value that a null or negative value stands for.
     pub if_unset: Option<(&'static Key, &'static str)>,
+    /// The URL value that the library uses instead of zero.
+    pub if_zero: Option<&'static str>,
+    /// A setting that cancels the option if it has the same name or value.
+    pub unless_same_as: Option<&'static Key>,
     /// Evidence that cancels the option.
     pub unless: &'static [&'static str],
     /// The names of the options that decide the setting instead, if the same lock has one of them.
@@ -227,6 +231,8 @@ impl OptionSyntax {
             reach: Reach::None,
             implies: None,
             if_unset: None,
+            if_zero: None,
+            unless_same_as: None,
             unless: &[],
             yields_to: &[],
             is_editable: |_| true,
@@ -239,6 +245,10 @@ impl OptionSyntax {
 
     pub(super) const fn implying(self, key: &'static Key, value: &'static str) -> OptionSyntax {
         OptionSyntax { implies: Some((key, value)), ..self }
+    }
+
+    pub(super) const fn zero_means(self, value: &'static str) -> OptionSyntax {
+        OptionSyntax { if_zero: Some(value), ..self }
     }
 
     pub(super) const fn unset_means(self, key: &'static Key, value: &'static str) -> OptionSyntax {

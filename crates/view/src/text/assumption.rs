@@ -1,8 +1,8 @@
-//! The wording of an assumption, which is the same below a run and below the table of services.
+//! The wording of an assumption, which is the same for a run, the table of services and a limit.
 
-use locksim_analysis::assumption::Assumption;
+use locksim_analysis::assumption::{Assumption, Condition};
 
-use super::phrases::format_duration;
+use super::phrases::{format_approx, format_duration};
 use super::services::CONSUL_LOCK_CAVEAT;
 
 /// The warning that a fault of Patroni does not stop its database.
@@ -11,9 +11,31 @@ pub(super) const PATRONI_CAVEAT: &str = "If only the Patroni process crashes or 
 
 /// Says what is assumed and, where reality can differ, how.
 pub fn describe_assumption(assumption: Assumption) -> String {
+    ["This assumes that ", &wording(assumption)].concat()
+}
+
+/// Returns the end of a sentence that holds only with these assumptions, such as ", assuming that
+/// the timers fire almost together". It is empty if there are none.
+pub fn assuming(assumptions: impl IntoIterator<Item = Assumption>) -> String {
+    let mut clauses: Vec<String> = Vec::new();
+    for text in assumptions.into_iter().map(wording) {
+        let clause = text.split(". ").next().unwrap_or_default().trim_end_matches('.').into();
+        if !clauses.contains(&clause) {
+            clauses.push(clause);
+        }
+    }
+    if clauses.is_empty() {
+        String::new()
+    } else {
+        [", assuming that ", &clauses.join(", and that ")].concat()
+    }
+}
+
+fn wording(assumption: Assumption) -> String {
     let timed =
         |before: &str, duration, after: &str| [before, &format_duration(duration), after].concat();
     let text: &str = match assumption {
+        Assumption::Condition(condition) => &condition_wording(condition),
         Assumption::NoRenewal => "nothing renews the lease while A works.",
         Assumption::RenewsUntilWrite => {
             "A stops renewing when it sends its write. A healthy client keeps renewing (renew=on)."
@@ -83,5 +105,19 @@ pub fn describe_assumption(assumption: Assumption) -> String {
             "the job is still due on time. A real clock jump also shifts the cron timer. Scheduler skew shows that effect."
         }
     };
-    ["This assumes that ", text].concat()
+    text.into()
+}
+
+fn condition_wording(condition: Condition) -> String {
+    match condition {
+Condition::CappedBackoff => "you cap gRPC’s reconnect backoff at 0.2 s (by default, it grows to 2 min).",
+Condition::NewSession => "each lock gets a new session (goroutines that share one do not exclude each other).",
+Condition::HalfDeadlineTimeout => "requests time out after half of RenewDeadline (as with controller-runtime, or if you pass it to NewFromKubeconfig).",
+Condition::SessionBound(granted) => return ["the server limits the session timeout to ", &format_duration(granted), " (by default, it allows 2 to 20 ticks)."].concat(),
+Condition::OwnRenewal(interval) => return ["your code resets the lease every ", &format_approx(interval), "."].concat(),
+Condition::OwnRenewalRetry => "you give Redis requests a timeout of 0.5 s and repeat a failed renewal just as often.",
+Condition::FastReconnect => "you make ioredis time out after 0.5 s and reconnect after 0.1 s (commandTimeout, socketTimeout, retryStrategy).",
+Condition::FirstAttempt => "using() acquires the lock on its first attempt. Its own retries count against the duration, and delay the abort after a lost lock.",
+Condition::StopsOnLoss => "your code stops working as soon as it learns that the lock is lost.",
+}.into()
 }

@@ -125,9 +125,8 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     notes: &[
         Note {
             topic: NoteTopic::Renewal,
-            text: "The limits assume that a request times out after half of RenewDeadline, as with \
-                controller-runtime and resourcelock.NewFromKubeconfig. If you build the LeaseLock \
-                yourself, set that Timeout in its rest.Config. Otherwise, one hung request makes \
+            text: "If you build the LeaseLock yourself, set the Timeout of its rest.Config to half of \
+                RenewDeadline. Otherwise, one hung request makes \
                 the leader step down, and ReleaseOnCancel can cause split brain.",
         },
         Note {

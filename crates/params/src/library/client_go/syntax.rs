@@ -1,6 +1,6 @@
 //! How client-go is configured in code.
 
-use crate::library::syntax::Site::{Call, Named};
+use crate::library::syntax::Site::{Call, Named, Positional};
 use crate::library::syntax::{
     ConfigSyntax, Dialect, ExternalSetting, LockSyntax, OptionSyntax, Template, Unmodeled,
     ValueSyntax,
@@ -51,6 +51,16 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
             Unmodeled::OwnClient,
             &[Call("LeaseLock"), Call("resourcelock.New")],
         ),
+        // Half of this argument becomes the request timeout.
+        OptionSyntax {
+            value: ValueSyntax::NANOS,
+            unless_same_as: Some(&DEADLINE),
+            ..OptionSyntax::adding(
+                "NewFromKubeconfig",
+                Unmodeled::OwnClient,
+                &[Positional { call: "NewFromKubeconfig", index: 5, count: None }],
+            )
+        },
         OptionSyntax {
             value: ValueSyntax::Switch(["off", "on"]),
             ..OptionSyntax::adding("Coordinated", Unmodeled::Succession, &[Named("Coordinated")])

@@ -80,7 +80,6 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     ],
     outage_remedy: None,
     notes: &[
-        Note::LOCK_LOSS_UNREPORTED,
         Note {
             topic: NoteTopic::Skew,
             text: "The onOneServer() lock expires after an hour, which is not modeled.",

@@ -19,14 +19,17 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
             &LEASE,
             ValueSyntax::SECONDS,
             &[Entry { name: "ttl", parents: PARENTS }],
-        ),
-        OptionSyntax::new("loop_wait", &INTERVAL, ValueSyntax::SECONDS, &[Named("loop_wait")]),
+        )
+        .zero_means("20"),
+        OptionSyntax::new("loop_wait", &INTERVAL, ValueSyntax::SECONDS, &[Named("loop_wait")])
+            .zero_means("1"),
         OptionSyntax::new(
             "retry_timeout",
             &DEADLINE,
             ValueSyntax::SECONDS,
             &[Entry { name: "retry_timeout", parents: PARENTS }],
-        ),
+        )
+        .zero_means("3"),
         OptionSyntax {
             value: ValueSyntax::Switch(["off", "on"]),
             ..OptionSyntax::adding("failsafe_mode", Unmodeled::Failsafe, &[Named("failsafe_mode")])

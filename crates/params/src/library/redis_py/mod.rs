@@ -132,7 +132,6 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
             topic: NoteTopic::Change(&MAX_WAIT),
             text: "blocking=False overrides any blocking_timeout, so a waiter waits only without it.",
         },
-        Note::OWN_RENEWAL_TIMER,
         Note {
             topic: NoteTopic::Renewal,
             text: "The limits assume that you renew with reacquire(). extend() adds to the remaining \

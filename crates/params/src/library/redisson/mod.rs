@@ -139,7 +139,6 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     ],
     outage_remedy: None,
     notes: &[
-        Note::LOCK_LOSS_UNREPORTED,
         Note {
             topic: NoteTopic::Change(&RENEW),
             text: "Do this only if your code always calls unlock(). Otherwise, the watchdog holds \

@@ -13,8 +13,8 @@ use locksim_model::{AbortPolicy, Duration, Service, ServiceKind, Setup};
 
 use super::settings::abort_on;
 use super::{
-    ExampleClient, Field, FieldCondition, Language, LibraryId, LibrarySpec, LogMessage, Note,
-    Remedy, SymptomId, Unit, Variant,
+    ExampleClient, Field, FieldCondition, Language, LibraryId, LibrarySpec, LogMessage, Remedy,
+    SymptomId, Unit, Variant,
 };
 use crate::Params;
 use crate::schema::{LEASE, NODES, RENEW, RETRY, TRIES};
@@ -128,7 +128,7 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
         },
     ],
     outage_remedy: None,
-    notes: &[Note::OWN_RENEWAL_TIMER],
+    notes: &[],
 };
 
 pub static EXAMPLE_CLIENT: ExampleClient = ExampleClient {

@@ -13,8 +13,8 @@ use locksim_model::{Duration, Service, ServiceKind, Setup, Workload};
 
 use super::settings::{Relation, Rule};
 use super::{
-    ExampleClient, Field, FieldCondition, Language, LibraryId, LibrarySpec, LogMessage, Note,
-    Remedy, SymptomId, Unit, Variant,
+    ExampleClient, Field, FieldCondition, Language, LibraryId, LibrarySpec, LogMessage, Remedy,
+    SymptomId, Unit, Variant,
 };
 use crate::Params;
 use crate::schema::{DB_TIME, EVERY, HOLD, LEASE, RENEW, SCHEDULE, WORKLOAD};
@@ -135,7 +135,7 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
         },
     ],
     outage_remedy: None,
-    notes: &[Note::LOCK_LOSS_UNREPORTED],
+    notes: &[],
 };
 
 pub static EXAMPLE_CLIENT: ExampleClient = ExampleClient {

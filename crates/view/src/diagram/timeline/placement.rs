@@ -1,4 +1,6 @@
 //! The one pass that knows about free space. It places the markers and meets the parts' requests.
+//!
+//! Requests are met by priority, each with its first alternative that fits.
 
 use locksim_analysis::sort::CompactSort as _;
 

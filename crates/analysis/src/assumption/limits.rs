@@ -1,0 +1,101 @@
+//! What a limit assumes about the user's client.
+//!
+//! The model is calibrated with the example clients. Whatever one of them adds to its library's
+//! defaults is a condition of the limits that depend on it. `docs/check.md` goes through the clients.
+
+use locksim_model::limits::LimitValue;
+use locksim_model::{Duration, ServiceKind};
+use locksim_params::Resolved;
+use locksim_params::library::LibraryId;
+
+use super::Assumption;
+
+/// A setting or a piece of code that a limit relies on.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Condition {
+    /// etcd's client reconnects every 0.2 s.
+    CappedBackoff,
+    /// The session is as young as the lock. An older one may be about to renew, and tolerates less.
+    NewSession,
+    /// A request to the Kubernetes API server times out after half of the renewal deadline.
+    HalfDeadlineTimeout,
+    /// ZooKeeper grants this session timeout instead of the requested one.
+    SessionBound(Duration),
+    /// The application renews the lock at this interval.
+    OwnRenewal(Duration),
+    /// A request to Redis times out after 0.5 s, and the application repeats a failed renewal.
+    OwnRenewalRetry,
+    /// ioredis times out after 0.5 s, and reconnects after 0.1 s.
+    FastReconnect,
+    /// node-redlock's `using()` has not spent any of the lease on retries.
+    FirstAttempt,
+    /// The application stops its leader when the library reports a lost lock.
+    StopsOnLoss,
+}
+
+/// A limit that can have conditions.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum LimitKind {
+    /// The longest work.
+    Work,
+    /// The pause tolerance.
+    Pause,
+    /// The outage tolerance.
+    Outage,
+    /// The failover time after a crash.
+    Failover,
+    /// The time for which a partitioned leader overlaps with its successor.
+    LeaderOverlap,
+}
+
+impl Assumption {
+    /// Returns what must be true of a real client for a limit of `lock` to have this `value`.
+    pub fn of_limit(lock: &Resolved, kind: LimitKind, value: LimitValue) -> Vec<Assumption> {
+        use Condition::*;
+        use LimitKind::*;
+        let (params, setup) = (lock.params(), lock.setup());
+        let uses = |library| params.library == Some(library);
+        let has_own_renewal = setup.has_renewals() && leaves_renewal_to_application(lock);
+        let has_own_timer = has_own_renewal || params.needs_own_lease_timer();
+        let calls_using = setup.has_renewals() && uses(LibraryId::NodeRedlock);
+        let is_tolerance = matches!(kind, Work | Pause | Outage);
+        // Work that ends before its lease survives any outage without a renewal.
+        let must_reconnect = kind == Outage && value != LimitValue::Unbounded;
+        let is_brief = !params.workload.is_leader() && setup.max_work_duration() < params.lease;
+        let awaits_request = must_reconnect || kind == LeaderOverlap && setup.releases_at_shutdown;
+        let is_bounded = params.service == ServiceKind::ZooKeeper
+            && params.max_session.is_none()
+            && setup.granted_lease() != params.lease;
+        let interval =
+            setup.renewal_interval().saturating_sub(setup.client_rules.keys().renewal_delay);
+        let conditions = [
+            (CappedBackoff, uses(LibraryId::Etcd) && must_reconnect),
+            (NewSession, uses(LibraryId::Etcd) && is_brief && matches!(kind, Pause | Outage)),
+            (
+                HalfDeadlineTimeout,
+                params.service == ServiceKind::Kubernetes && !params.manager && awaits_request,
+            ),
+            (
+                SessionBound(setup.granted_lease()),
+                is_bounded && matches!(kind, Pause | Outage | Failover),
+            ),
+            (OwnRenewal(interval), has_own_renewal && is_tolerance),
+            (OwnRenewalRetry, has_own_renewal && must_reconnect),
+            (FastReconnect, calls_using && must_reconnect),
+            (FirstAttempt, calls_using && is_tolerance && params.tries != Some(1)),
+            (StopsOnLoss, kind == LeaderOverlap && !has_own_timer && !uses(LibraryId::Patroni)),
+        ];
+        let timer = (kind == LeaderOverlap && has_own_timer).then_some(Assumption::OwnLeaseTimer);
+        let needed = conditions.into_iter().filter(|(_, is_needed)| *is_needed);
+        needed.map(|(condition, _)| Assumption::Condition(condition)).chain(timer).collect()
+    }
+}
+
+fn leaves_renewal_to_application(lock: &Resolved) -> bool {
+    use LibraryId::*;
+    match lock.params().library {
+        Some(RedisPy | Redsync | Laravel) => true,
+        Some(ClientGo | Etcd | Patroni | ShedLock | Redisson | NodeRedlock | Curator) => false,
+        None => matches!(lock.params().service, ServiceKind::Redis | ServiceKind::Redlock),
+    }
+}
