@@ -65,7 +65,7 @@ const WRONG_THREAD: Cause = Cause {
 const INVALID_SETTINGS: Cause = Cause {
     findings: &[FindingId::InvalidSettings],
     depends_on: None,
-    text: "Your settings violate a constraint, so the library uses lower values.",
+    text: "loop_wait + 2 × retry_timeout exceeds ttl, so Patroni lowers them to demote in time.",
 };
 const TOO_FEW_ATTEMPTS: Cause = Cause {
     findings: &[FindingId::WaiterGivesUp, FindingId::AcquireTimeoutTooShort],

@@ -86,6 +86,6 @@ test("only the lesson's own files contain its text", async () => {
 });
 
 test("the WebAssembly contains no path of the builder's home folder", async () => {
-for (const name of (await readdir(DIST, { recursive: true })).filter((name) => name.endsWith(".wasm")))
-expect((await readFile(join(DIST, name))).includes(homedir() + sep), name).toBe(false);
+  for (const name of (await readdir(DIST, { recursive: true })).filter((name) => name.endsWith(".wasm")))
+    expect((await readFile(join(DIST, name))).includes(homedir() + sep), name).toBe(false);
 });

@@ -29,6 +29,8 @@ pub enum Condition {
     FastReconnect,
     /// node-redlock's `using()` has not spent any of the lease on retries.
     FirstAttempt,
+    /// The application, which also renews the lock, stops its leader at the local lease deadline.
+    StopsAtExpiry,
     /// The application stops its leader when the library reports a lost lock.
     StopsOnLoss,
 }
@@ -56,11 +58,13 @@ impl Assumption {
         let (params, setup) = (lock.params(), lock.setup());
         let uses = |library| params.library == Some(library);
         let has_own_renewal = setup.has_renewals() && leaves_renewal_to_application(lock);
-        let has_own_timer = has_own_renewal || params.needs_own_lease_timer();
+        let uses_grpc = params.service == ServiceKind::Etcd && !uses(LibraryId::Patroni);
+        let has_own_timer = params.needs_own_lease_timer();
         let calls_using = setup.has_renewals() && uses(LibraryId::NodeRedlock);
         let is_tolerance = matches!(kind, Work | Pause | Outage);
         // Work that ends before its lease survives any outage without a renewal.
-        let must_reconnect = kind == Outage && value != LimitValue::Unbounded;
+        let must_reconnect =
+            kind == Outage && setup.has_renewals() && value != LimitValue::Unbounded;
         let is_brief = !params.workload.is_leader() && setup.max_work_duration() < params.lease;
         let awaits_request = must_reconnect || kind == LeaderOverlap && setup.releases_at_shutdown;
         let is_bounded = params.service == ServiceKind::ZooKeeper
@@ -68,8 +72,9 @@ impl Assumption {
             && setup.granted_lease() != params.lease;
         let interval =
             setup.renewal_interval().saturating_sub(setup.client_rules.keys().renewal_delay);
+        let must_stop = kind == LeaderOverlap && !has_own_timer;
         let conditions = [
-            (CappedBackoff, uses(LibraryId::Etcd) && must_reconnect),
+            (CappedBackoff, uses_grpc && must_reconnect),
             (NewSession, uses(LibraryId::Etcd) && is_brief && matches!(kind, Pause | Outage)),
             (
                 HalfDeadlineTimeout,
@@ -83,7 +88,8 @@ impl Assumption {
             (OwnRenewalRetry, has_own_renewal && must_reconnect),
             (FastReconnect, calls_using && must_reconnect),
             (FirstAttempt, calls_using && is_tolerance && params.tries != Some(1)),
-            (StopsOnLoss, kind == LeaderOverlap && !has_own_timer && !uses(LibraryId::Patroni)),
+            (StopsAtExpiry, must_stop && has_own_renewal),
+            (StopsOnLoss, must_stop && !has_own_renewal && !uses(LibraryId::Patroni)),
         ];
         let timer = (kind == LeaderOverlap && has_own_timer).then_some(Assumption::OwnLeaseTimer);
         let needed = conditions.into_iter().filter(|(_, is_needed)| *is_needed);

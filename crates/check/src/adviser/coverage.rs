@@ -57,7 +57,7 @@ fn affected_by(feature: Unmodeled) -> &'static [Requirement] {
         Unmodeled::Succession => &[FailoverTime],
         Unmodeled::NoRelease => &[Skew, Period],
         Unmodeled::BlockingJob => &[Skew, Period, FailoverTime],
-        Unmodeled::Watchdog => &[],
+        Unmodeled::ZeroTimeout | Unmodeled::Watchdog => &[],
     }
 }
 

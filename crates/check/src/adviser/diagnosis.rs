@@ -320,7 +320,9 @@ impl Diagnosis {
                 evidence: failing_run(requirement, &lock, self.required),
             })
         });
-        findings.collect()
+        let has_zero = self.query.unmodeled.contains(Unmodeled::ZeroTimeout)
+            && !self.fails(Requirement::LibraryRules);
+        findings.chain(has_zero.then(|| Finding::new(FindingId::InvalidSettings, None))).collect()
     }
 
     /// Returns whether `key` is a switch, and `requirement` is missed with its other value too.

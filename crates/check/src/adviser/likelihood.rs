@@ -46,7 +46,6 @@ pub fn likelihoods(diagnosis: &Diagnosis) -> Vec<Likelihood> {
         // If the work alone outlasts the lease, the lock is lost with or without this fault.
         Some(RequirementKey::Pause | RequirementKey::Outage) if work_fails => Likelihood::Unknown,
         Some(key) if is_open(key) => Likelihood::MissingInput,
-        None if query.assumed.keys().next().is_some() => Likelihood::MissingInput,
         Some(_) | None => Likelihood::Unlikely,
     };
     query.symptom.map_or(&[][..], |it| symptom_info(it).causes).iter().map(likelihood).collect()

@@ -160,7 +160,9 @@ impl Assessment {
         // Older versions of client-go wait for a release without limit, which no lease outlasts.
         let may_hang = query.unmodeled.contains(Unmodeled::OwnClient)
             && query.run().setup().releases_at_shutdown;
-        if is_blind || may_hang || sets_rate || !current.can_simulate() {
+        // A fix would start from the library’s minimum, and leave the zero in place.
+        let has_zero = query.unmodeled.contains(Unmodeled::ZeroTimeout);
+        if has_zero || is_blind || may_hang || sets_rate || !current.can_simulate() {
             return;
         }
         let is_decidable = |all: &RequiredValues| {

@@ -194,17 +194,18 @@ impl CheckQuery {
         CheckQuery { unknown: open.map(|it| it.key).collect(), ..next }
     }
 
-    /// Returns the query for a lock of which only the name is known. A leader's three durations are
-    /// chosen together, and usually left alone, so they are assumed. Any other lease is unknown.
+    /// Returns the query for a lock of which only the name is known. Most operators leave the
+    /// durations of client-go alone, so those are assumed. Any others are unknown.
     #[must_use]
     pub fn without_durations(self) -> CheckQuery {
-        if self.lock.library_field(&schema::DEADLINE).is_some() {
-            CheckQuery {
-                assumed: KeySet::from_iter([&schema::LEASE, &schema::DEADLINE, &schema::INTERVAL]),
-                ..self
-            }
+        let others = [&schema::DEADLINE, &schema::INTERVAL]
+            .into_iter()
+            .filter(|key| self.lock.library_field(key).is_some());
+        let keys = others.chain([&schema::LEASE]);
+        if self.lock.library == Some(LibraryId::ClientGo) {
+            CheckQuery { assumed: keys.collect(), ..self }
         } else {
-            CheckQuery { unknown: self.unknown.with(&schema::LEASE), ..self }
+            CheckQuery { unknown: keys.fold(self.unknown, KeySet::with), ..self }
         }
     }
 

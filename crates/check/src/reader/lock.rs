@@ -26,6 +26,9 @@ const MAX_OCCURRENCES: usize = 8;
 /// Any further call may be.
 const MAX_EVALUATIONS: usize = 200;
 
+/// The remark on a reading whose value is the one that the library uses instead of zero.
+const RAISED_ZERO: &str = "the library raises 0 to this minimum";
+
 /// A library, or another way to write a lock, that the reader knows.
 #[derive(Clone, Copy, Debug)]
 pub struct LockKind {
@@ -420,7 +423,7 @@ impl<'a> Scan<'a> {
             return vec![fixed(unset)];
         }
         let raised = option.if_zero.filter(|_| interpreted.value == OptionValue::Seconds(0.0));
-        let raised = raised.map(|value| Ok((value.into(), "the library raises 0 to this minimum")));
+        let raised = raised.map(|value| Ok((value.into(), RAISED_ZERO)));
         let own = match raised.unwrap_or_else(|| to_url_value(option.key, interpreted.value)) {
             Ok((value, _)) if is_fallback => Reading {
                 fallback: Some(value),
@@ -536,6 +539,10 @@ impl<'a> Scan<'a> {
         let can_wait = self.kind.syntax.all_options().any(|it| it.key == Some(&schema::MAX_WAIT));
         let blocks = (is_own_job && can_wait && reading(&schema::MAX_WAIT).is_none())
             .then_some(Unmodeled::BlockingJob);
+        let zero = readings
+            .iter()
+            .any(|reading| reading.remark == RAISED_ZERO)
+            .then_some(Unmodeled::ZeroTimeout);
         let added = others.iter().filter_map(|found| found.option.adds);
         readings.sort_by_key(|it| it.span.start);
         let span = source.bytes(&(site.name..site.name + 1));
@@ -547,7 +554,7 @@ impl<'a> Scan<'a> {
             lines: source.line(site.scope.start)
                 ..=source.line(site.scope.end.saturating_sub(1).max(site.name)),
             assumed,
-            unmodeled: KeywordSet::EMPTY.with(added.chain(no_release).chain(blocks)),
+            unmodeled: KeywordSet::EMPTY.with(added.chain(no_release).chain(blocks).chain(zero)),
             comment: String::new(),
             is_ambiguous: self.is_ambiguous(ordinal),
             ordinal,

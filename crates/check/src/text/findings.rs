@@ -306,6 +306,12 @@ impl Context<'_> {
         let message = validation_error(&given).unwrap_or_default();
         let rule = message.split_once(": ").map_or(&*message, |(_, rule)| rule);
         match &changed_settings(self.params, &used)[..] {
+            [] if message.is_empty() => wording(
+                "your library overrides these settings",
+                format!(
+                    "A timeout is 0. {name} uses its minimum instead, which is what we checked."
+                ),
+            ),
             [] => wording("your library rejects these settings", rule),
             changes => wording(
                 "your library overrides these settings",

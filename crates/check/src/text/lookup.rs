@@ -127,7 +127,6 @@ impl Match {
         }
         let mut next = query.with_lock(self.lock).without_durations();
         // A message or a name says nothing about how the lock is acquired.
-
         if self.lock.library_field(&schema::RENEW).is_some() && self.symptom.is_some() {
             next.unknown = next.unknown.with(&schema::RENEW);
         }

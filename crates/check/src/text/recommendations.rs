@@ -5,6 +5,7 @@ use locksim_model::limits::LimitValue;
 use locksim_params::library::{NoteTopic, SymptomId, Unit};
 use locksim_params::schema::{self, name};
 use locksim_params::{Key, Params, RenewalChoice, ShutdownMode};
+use locksim_view::text::assumption::assuming;
 use locksim_view::text::limits::{format_exact_nowrap, round_down, round_up};
 use locksim_view::text::service_text;
 
@@ -139,13 +140,19 @@ pub fn describe_conflict(conflict: &Conflict, current: &Diagnosis) -> String {
     if best.limit.duration == LimitValue::Unknown {
         return format!("The model cannot determine whether any durations allow for {goal}.");
     }
+    let stated =
+        Requirement::TOLERANCES.into_iter().filter(|tolerance| current.is_stated(*tolerance));
+    let assumed = assuming(stated.flat_map(|tolerance| current.assumptions(tolerance)));
+    let drift = current
+        .measurement(Requirement::Skew)
+        .map_or("", |_| " That allows for timers that drift apart.");
     match best.limit.duration.finite().filter(|_| current.is_stated(requirement)) {
         Some(time) if requirement.is_upper_bound() => format!(
-            "No durations allow {goal} and meet your other requirements. The fastest failover takes {}, {condition}.",
+            "No durations allow {goal} and meet your other requirements. The fastest failover takes {}, {condition}{assumed}.{drift}",
             format_exact_nowrap(round_up(time))
         ),
         Some(limit) => format!(
-            "No durations allow for {goal}. The most that any achieve is {}.",
+            "No durations allow for {goal}. The most that any achieve is {}{assumed}.",
             format_exact_nowrap(round_down(limit))
         ),
         None if current.is_stated(requirement) => format!("No durations allow for {goal}."),

@@ -6,7 +6,7 @@ use locksim_model::{Duration, StorageCheckKind};
 use locksim_params::library::NoteTopic;
 use locksim_params::{Resolved, ranges};
 use locksim_view::Resource;
-use locksim_view::text::assumption::describe_assumption;
+use locksim_view::text::assumption::assuming;
 use locksim_view::text::limits::{format_exact_nowrap, outage_condition, round_down, round_up};
 use serde::{Deserialize, Serialize};
 
@@ -185,7 +185,6 @@ fn note(assessment: &Assessment, requirement: Requirement, current: &Measurement
                 .chain(lock.notes_on(NoteTopic::Skew).filter(|_| lock.once))
                 .collect()
         }
-
         Requirement::Attempts if lock.tries.is_some() => vec![
             "This is a lower bound, with the shortest retry delays and no latency. Most waiters try for longer.",
         ],
@@ -196,14 +195,14 @@ fn note(assessment: &Assessment, requirement: Requirement, current: &Measurement
         | Requirement::Partition
         | Requirement::Pause => Vec::new(),
     };
-    let mut assumptions = assessment.current.assumptions(requirement);
-    assumptions.retain(|_| current.limit.duration != LimitValue::Impossible);
-    assumptions
-        .into_iter()
-        .map(describe_assumption)
-        .chain(notes.into_iter().map(String::from))
-        .collect::<Vec<String>>()
-        .join(" ")
+    let [before, after] = [&assessment.current, assessment.after_fix()]
+        .map(|column| assuming(column.assumptions(requirement)));
+    let conditions = [
+        (!before.is_empty()).then(|| format!("This is the limit{before}.")),
+        (!after.is_empty() && after != before)
+            .then(|| format!("After the fix, it is the limit{after}.")),
+    ];
+    conditions.iter().flatten().map(String::as_str).chain(notes).collect::<Vec<&str>>().join(" ")
 }
 
 fn protection_row(assessment: &Assessment) -> Option<Row> {

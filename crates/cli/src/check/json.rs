@@ -98,12 +98,15 @@ fn requirements(assessment: &Assessment) -> Map<String, Value> {
         json
     };
     let (current, fixed) = (&assessment.current, assessment.proposed.as_ref());
-    let requirements = current.measurements.iter().map(|(requirement, now)| {
-        let proposed = fixed.and_then(|it| it.measurement(*requirement)); let assumptions: Vec<String> = current.assumptions(*requirement).into_iter().map(describe_assumption).collect();
-        (
-            requirement.keyword().into(),
-            json!({ "now": limit(now), "proposed": proposed.map(limit), "assumptions": assumptions }),
-        )
+    let requirements = current.measurements.iter().map(|&(requirement, _)| {
+        let conditional = |diagnosis: &Diagnosis| {
+            let mut json = limit(diagnosis.measurement(requirement)?);
+            json["assumptions"] =
+                diagnosis.assumptions(requirement).into_iter().map(describe_assumption).collect();
+            Some(json)
+        };
+        let (now, proposed) = (conditional(current), fixed.and_then(conditional));
+        (requirement.keyword().into(), json!({ "now": now, "proposed": proposed }))
     });
     let protection = current.protection.map(|now| {
         let proposed = fixed.and_then(|it| it.protection).map(|it| limit(&it));

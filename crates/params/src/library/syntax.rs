@@ -38,6 +38,8 @@ keyword_enum! {
         SessionStore = "session-store",
         /// Patroni's required watchdog.
         Watchdog = "watchdog",
+        /// A timeout of zero, which is read as the minimum that the library uses instead.
+        ZeroTimeout = "zero-timeout",
     }
 }
 

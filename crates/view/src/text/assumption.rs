@@ -110,14 +110,16 @@ fn wording(assumption: Assumption) -> String {
 
 fn condition_wording(condition: Condition) -> String {
     match condition {
-Condition::CappedBackoff => "you cap gRPC’s reconnect backoff at 0.2 s (by default, it grows to 2 min).",
-Condition::NewSession => "each lock gets a new session (goroutines that share one do not exclude each other).",
-Condition::HalfDeadlineTimeout => "requests time out after half of RenewDeadline (as with controller-runtime, or if you pass it to NewFromKubeconfig).",
-Condition::SessionBound(granted) => return ["the server limits the session timeout to ", &format_duration(granted), " (by default, it allows 2 to 20 ticks)."].concat(),
-Condition::OwnRenewal(interval) => return ["your code resets the lease every ", &format_approx(interval), "."].concat(),
-Condition::OwnRenewalRetry => "you give Redis requests a timeout of 0.5 s and repeat a failed renewal just as often.",
-Condition::FastReconnect => "you make ioredis time out after 0.5 s and reconnect after 0.1 s (commandTimeout, socketTimeout, retryStrategy).",
-Condition::FirstAttempt => "using() acquires the lock on its first attempt. Its own retries count against the duration, and delay the abort after a lost lock.",
-Condition::StopsOnLoss => "your code stops working as soon as it learns that the lock is lost.",
-}.into()
+        Condition::CappedBackoff => "you cap gRPC’s reconnect backoff at 0.2 s (by default, it grows to 2 min).",
+        Condition::NewSession => "each lock gets a new session (goroutines that share one do not exclude each other).",
+        Condition::HalfDeadlineTimeout => "requests time out after half of RenewDeadline (as with controller-runtime, or if you pass it to NewFromKubeconfig).",
+        Condition::SessionBound(granted) => return ["the server grants a session timeout of ", &format_duration(granted), " (by default, it allows 2 to 20 ticks)."].concat(),
+        Condition::OwnRenewal(interval) => return ["your code resets the lease every ", &format_approx(interval), "."].concat(),
+        Condition::OwnRenewalRetry => "you give Redis requests a timeout of 0.5 s and repeat a failed renewal just as often.",
+        Condition::FastReconnect => "you make ioredis time out after 0.5 s and reconnect after 0.1 s (commandTimeout, socketTimeout, retryStrategy).",
+        Condition::FirstAttempt => "using() acquires the lock on its first attempt. Its own retries count against the duration, and delay the abort after a lost lock.",
+        Condition::StopsAtExpiry => "your code stops working if renewals fail for a full lease period.",
+        Condition::StopsOnLoss => "your code stops working as soon as it learns that the lock is lost.",
+    }
+    .into()
 }

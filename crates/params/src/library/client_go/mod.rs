@@ -134,6 +134,10 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
             text: "Updates to Kubernetes objects are already conditional on resourceVersion. If \
                 you write nothing else, set “Storage checks” to “a version”.",
         },
+        Note {
+            topic: NoteTopic::Change(&DEADLINE),
+            text: "If you call NewFromKubeconfig, pass it the new RenewDeadline too.",
+        },
         Note { topic: NoteTopic::Change(&LEASE), text: "Use the same values on all replicas." },
         Note {
             topic: NoteTopic::OutageAlternative,
