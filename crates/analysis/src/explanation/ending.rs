@@ -174,7 +174,10 @@ pub(super) fn recovery(run: &Run, holder: &Holder) -> Option<Step> {
 pub(super) fn reacquisition(run: &Run, attempt: &ClientAttempt) -> Option<Step> {
     let next = run.tenures.get(attempt.tenure? + 1)?;
     let kind = StepKind::Ending(attempt.id, Ending::Reacquires(next.span.from));
-    (next.client == attempt.id
+    // A lagging replica can also restore a lock, which is none of the library’s doing.
+    let is_granted = matches!(run.trace.events[next.event].kind, EventKind::Granted { .. });
+    (is_granted
+        && next.client == attempt.id
         && next.span.from < attempt.hold_ended_at
         && attempt.acquired_at < Some(next.span.from))
     .then_some(Step { event: next.event, kind })

@@ -15,7 +15,7 @@ mod site;
 mod statement;
 
 use locksim_model::search::{Bounds, SearchSpace};
-use locksim_model::{Duration, Fault, Setup, Trace};
+use locksim_model::{Duration, Fault, Setup, Time, Trace};
 use locksim_params::ranges;
 pub use probe::DataOutcome;
 pub(crate) use probe::Probe;
@@ -128,8 +128,17 @@ impl Mapper {
         let base = Trace::of(&setup.with_faults([]));
         let space = SearchSpace::new(base.setup, Bounds::default());
         let search_bound = space.with_horizon(*ranges::FAULT.end()).max_duration();
+        // A pool draws a connection for each request, so a history can recur for as long as the
+        // clients are active, which is a tiny part of the axis. Bisection alone would step over that.
+        let active = base.end.since(Time::ZERO).min(search_bound);
+        let steps = if setup.profile().is_pooled() { AXIS_STEPS } else { 0 };
         let sweeps = FaultSite::all(setup).flat_map(|site| {
-            let sweep = move |fault| Sweep { site, fault, bisection: Bisection::new(search_bound) };
+            let sweep = move |fault| {
+                let mut bisection = Bisection::new(search_bound);
+                bisection
+                    .include((1..steps).map(|step| (active * step / steps).round_up(PRECISION)));
+                Sweep { site, fault, bisection }
+            };
             site.candidates(&base).into_iter().map(sweep)
         });
         Mapper { base: base.setup, search_bound, sweeps: sweeps.collect() }

@@ -223,3 +223,13 @@ fn steps_are_in_the_order_of_time_and_point_to_their_events() {
     }
     assert!(fallbacks * 20 < runs, "{fallbacks} of {runs} runs have no causal chain");
 }
+
+#[test]
+fn lock_that_a_replica_restores_is_not_called_reacquired() {
+    let query = "service=redis&scenario=custom&storage=value&renew=work&clients=4&latency=266&jitter=247&seed=3839672330&faults=lose:A-storage:1.25,crash:redis1:1.5:11.75,failover:service:acquired~1.356&token=incr&restart=delayed";
+    let run = Run::of(&locksim_test_support::resolve_query(query));
+    assert_eq!(run.tenures[0].client, run.tenures[1].client);
+    for step in explain(&run).chain.steps {
+        assert!(describes(&step.kind, &run.trace.events[step.event]), "{step:?}");
+    }
+}

@@ -262,3 +262,10 @@ fn paused_client_stays_at_statement_that_it_has_executed() {
         assert_eq!(Statement::at(&trace, A, trace.end), None);
     }
 }
+
+#[test]
+fn map_finds_a_loss_that_depends_on_the_draws_of_a_pool() {
+    let map =
+        map_of("service=postgres&latency=1607.628&jitter=2605&seed=3142489449&pool=transaction");
+    assert!(map.strips.iter().any(has_loss));
+}

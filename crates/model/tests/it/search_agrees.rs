@@ -207,3 +207,9 @@ fn search_with_exhausted_budget_is_incomplete() {
     let found = search().with_budget(1_000).finish();
     assert_eq!((found.answer(), found.states), (SearchAnswer::Incomplete, 1_000));
 }
+
+#[test]
+fn search_agrees_if_a_later_write_overtakes_the_delayed_one() {
+    let query = "service=chubby&workload=cron&lease=1.216328&renew=on&work=0.465911&every=1.5&hold=1.161714&interval=2.85&unlock=early";
+    assert_agree(query, parse_kinds("pause.delay", '.').expect("fault kinds should be valid"), 1);
+}

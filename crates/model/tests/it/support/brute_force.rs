@@ -169,8 +169,11 @@ impl Enumerator {
             };
             let start = match entry.fault.target.writer() {
                 Some(client) => {
-                    let arrived =
-                        record.writes.iter().find(|(writer, at)| *writer == client && at > start);
+                    // The write of a later job can overtake the delayed one.
+                    let arrived = record
+                        .writes
+                        .iter()
+                        .find(|(writer, at)| *writer == client && *at >= *start + max_duration);
                     match arrived {
                         Some((_, at)) => *at - max_duration,
                         None => continue,
