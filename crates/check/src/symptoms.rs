@@ -90,75 +90,43 @@ const CLOCK_JUMP: Cause = Cause {
 
 /// Returns the description and causes of a symptom.
 pub fn symptom_info(id: SymptomId) -> SymptomInfo {
-    let info =
-        |title, lock_query, causes| SymptomInfo { title, lock_query, other_messages: &[], causes };
+    let info = |title, lock_query, causes| SymptomInfo {
+        title,
+        lock_query,
+        other_messages: other_messages(id),
+        causes,
+    };
     match id {
-        SymptomId::LeaderElectionLost => SymptomInfo {
-            // controller-runtime and the Kubernetes components log these messages when they exit.
-            other_messages: &[
-                ("leader election lost", "library=client-go"),
-                ("leaderelection lost", "library=client-go"),
-                ("failed election to renew leadership on lease", "library=client-go"),
-            ],
-            ..info(
-                "My Kubernetes operator restarts when the API server is unavailable",
-                "library=client-go",
-                &[SERVICE_OUTAGE, PROCESS_PAUSE][..],
-            )
-        },
-        SymptomId::PrimaryDemoted => SymptomInfo {
-            other_messages: &[
-                ("demoted self because failed to update leader lock in DCS", "library=patroni"),
-                (
-                    "demoted self because DCS is not accessible and I was a leader",
-                    "library=patroni",
-                ),
-                (
-                    "demoting self because I do not have the lock and I was a leader",
-                    "library=patroni",
-                ),
-            ],
-            ..info(
-                "Patroni demotes a healthy primary when etcd is unavailable",
-                "library=patroni",
-                &[SERVICE_OUTAGE, INVALID_SETTINGS, PROCESS_PAUSE],
-            )
-        },
-        SymptomId::WaiterGivesUp => SymptomInfo {
-            other_messages: &[
-                ("Unable to acquire lock within the time specified", "library=redis-py"),
-                ("redsync: failed to acquire lock", "library=redsync"),
-            ],
-            ..info(
-                "Acquiring the lock fails after a few seconds, even though nothing is broken",
-                "library=node-redlock",
-                &[TOO_FEW_ATTEMPTS, LONG_WORK, SERVICE_OUTAGE],
-            )
-        },
+        SymptomId::LeaderElectionLost => info(
+            "My Kubernetes operator restarts when the API server is unavailable",
+            "library=client-go",
+            &[SERVICE_OUTAGE, PROCESS_PAUSE][..],
+        ),
+        SymptomId::PrimaryDemoted => info(
+            "Patroni demotes a healthy primary when etcd is unavailable",
+            "library=patroni",
+            &[SERVICE_OUTAGE, INVALID_SETTINGS, PROCESS_PAUSE],
+        ),
+        SymptomId::WaiterGivesUp => info(
+            "Acquiring the lock fails after a few seconds, even though nothing is broken",
+            "library=node-redlock",
+            &[TOO_FEW_ATTEMPTS, LONG_WORK, SERVICE_OUTAGE],
+        ),
         SymptomId::JobRanTwice => info(
             "A scheduled job ran twice, on two instances",
             "library=shedlock",
             &[SCHEDULER_SKEW, LONG_WORK, PROCESS_PAUSE, CLOCK_JUMP],
         ),
-        SymptomId::LockNotOwned => SymptomInfo {
-            other_messages: &[
-                ("Cannot extend a lock that's no longer owned", "library=redis-py"),
-                ("Cannot reacquire a lock that's no longer owned", "library=redis-py"),
-            ],
-            ..info(
-                "Releasing fails because the lock is no longer owned",
-                "library=redis-py",
-                &[LONG_WORK, WRONG_THREAD, PROCESS_PAUSE, SERVICE_OUTAGE, LOCK_LOST],
-            )
-        },
-        SymptomId::PgBouncer => SymptomInfo {
-            other_messages: &[("you don't own a lock of type ExclusiveLock", "service=postgres")],
-            ..info(
-                "An advisory lock behind PgBouncer is held by two workers or is never released",
-                "service=postgres",
-                &[SHARED_CONNECTION, WRONG_THREAD],
-            )
-        },
+        SymptomId::LockNotOwned => info(
+            "Releasing fails because the lock is no longer owned",
+            "library=redis-py",
+            &[LONG_WORK, WRONG_THREAD, PROCESS_PAUSE, SERVICE_OUTAGE, LOCK_LOST],
+        ),
+        SymptomId::PgBouncer => info(
+            "An advisory lock behind PgBouncer is held by two workers or is never released",
+            "service=postgres",
+            &[SHARED_CONNECTION, WRONG_THREAD],
+        ),
         SymptomId::JobStopped => info(
             "A scheduled job has not run since a deployment or a crash",
             "library=laravel",
@@ -169,30 +137,16 @@ pub fn symptom_info(id: SymptomId) -> SymptomInfo {
             "library=redisson",
             &[HOLDER_HANG, HOLDER_CRASH],
         ),
-        SymptomId::RenewalFailed => SymptomInfo {
-            other_messages: &[
-                ("redsync: failed to extend lock", "library=redsync"),
-                ("Can't update locks", "library=redisson"),
-            ],
-            ..info(
-                "The lock expired even though it was being renewed",
-                "library=redisson",
-                &[SERVICE_OUTAGE, PROCESS_PAUSE, LOCK_LOST],
-            )
-        },
-        SymptomId::SessionExpired => SymptomInfo {
-            other_messages: &[
-                ("Session has expired", "service=zookeeper"),
-                ("Lock lost, killing child", "service=consul"),
-                ("mutex: session is expired", "library=etcd"),
-                ("election: not leader", "library=etcd&workload=leader"),
-            ],
-            ..info(
-                "The session expired after a long pause",
-                "library=curator",
-                &[PROCESS_PAUSE, SERVICE_OUTAGE],
-            )
-        },
+        SymptomId::RenewalFailed => info(
+            "The lock expired even though it was being renewed",
+            "library=redisson",
+            &[SERVICE_OUTAGE, PROCESS_PAUSE, LOCK_LOST],
+        ),
+        SymptomId::SessionExpired => info(
+            "The session expired after a long pause",
+            "library=curator",
+            &[PROCESS_PAUSE, SERVICE_OUTAGE],
+        ),
         SymptomId::TwoHolders => info(
             "Two clients hold the same Redis lock after a failover or a clock jump",
             "service=redis",
@@ -203,5 +157,47 @@ pub fn symptom_info(id: SymptomId) -> SymptomInfo {
             "service=redis",
             &[LONG_WORK, PROCESS_PAUSE],
         ),
+    }
+}
+
+fn other_messages(id: SymptomId) -> &'static [(&'static str, &'static str)] {
+    match id {
+        // controller-runtime and the Kubernetes components log these messages when they exit.
+        SymptomId::LeaderElectionLost => &[
+            ("leader election lost", "library=client-go"),
+            ("leaderelection lost", "library=client-go"),
+            ("failed election to renew leadership on lease", "library=client-go"),
+        ],
+        SymptomId::PrimaryDemoted => &[
+            ("demoted self because failed to update leader lock in DCS", "library=patroni"),
+            ("demoted self because DCS is not accessible and I was a leader", "library=patroni"),
+            ("demoting self because I do not have the lock and I was a leader", "library=patroni"),
+        ],
+        SymptomId::WaiterGivesUp => &[
+            ("Unable to acquire lock within the time specified", "library=redis-py"),
+            ("redsync: failed to acquire lock", "library=redsync"),
+        ],
+        SymptomId::LockNotOwned => &[
+            ("Cannot extend a lock that's no longer owned", "library=redis-py"),
+            ("Cannot reacquire a lock that's no longer owned", "library=redis-py"),
+        ],
+        SymptomId::PgBouncer => {
+            &[("you don't own a lock of type ExclusiveLock", "service=postgres")]
+        }
+        SymptomId::RenewalFailed => &[
+            ("redsync: failed to extend lock", "library=redsync"),
+            ("Can't update locks", "library=redisson"),
+        ],
+        SymptomId::SessionExpired => &[
+            ("Session has expired", "service=zookeeper"),
+            ("Lock lost, killing child", "service=consul"),
+            ("mutex: session is expired", "library=etcd"),
+            ("election: not leader", "library=etcd&workload=leader"),
+        ],
+        SymptomId::JobRanTwice
+        | SymptomId::JobStopped
+        | SymptomId::Stuck
+        | SymptomId::TwoHolders
+        | SymptomId::ForeignRelease => &[],
     }
 }

@@ -117,7 +117,7 @@ fn condition_wording(condition: Condition) -> String {
         Condition::OwnRenewal(interval) => return ["your code resets the lease every ", &format_approx(interval), "."].concat(),
         Condition::OwnRenewalRetry => "you give Redis requests a timeout of 0.5 s and repeat a failed renewal just as often.",
         Condition::FastReconnect => "you make ioredis time out after 0.5 s and reconnect after 0.1 s (commandTimeout, socketTimeout, retryStrategy).",
-        Condition::FirstAttempt => "using() acquires the lock on its first attempt. Its own retries count against the duration, and delay the abort after a lost lock.",
+        Condition::FirstAttempt => "using() acquires the lock on its first attempt (retries use up the duration).",
         Condition::StopsAtExpiry => "your code stops working if renewals fail for a full lease period.",
         Condition::StopsOnLoss => "your code stops working as soon as it learns that the lock is lost.",
     }

@@ -177,6 +177,10 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
             text: "Your handler must check signal.aborted before each write.",
         },
         Note {
+            topic: NoteTopic::Renewal,
+            text: "The retries of using() also delay the abort after a lost lock.",
+        },
+        Note {
             topic: NoteTopic::LongWait,
             text: "using() measures the duration from its first attempt, so after a long wait it \
                 aborts the work, and with retryCount: -1 it never reports a lost lock. Pass it \

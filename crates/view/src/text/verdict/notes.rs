@@ -21,7 +21,6 @@ use crate::text::settings::describe_setting;
 impl VerdictWriter<'_> {
     pub(super) fn note(&self, note: &Note) -> String {
         let is_job = self.run.workload().is_scheduled();
-        let total = |count, what: &str| format!("in total, {} {what}", spell_number(count));
         sentence(&match note {
             Note::Causes(causes) => {
                 let heading = if causes.len() == 1 { "another cause" } else { "other causes" };
@@ -213,6 +212,10 @@ impl VerdictWriter<'_> {
             Some(duration) => format!("{subject} for {duration}, {partly}because {reasons}"),
         }
     }
+}
+
+fn total(count: usize, what: &str) -> String {
+    format!("in total, {} {what}", spell_number(count))
 }
 
 fn reuse_clause(holder: ClientId, workload: WorkloadKind) -> String {
