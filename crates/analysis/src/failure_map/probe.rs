@@ -103,6 +103,10 @@ impl Observer for HistoryObserver {
         }
         match event.kind {
             EventKind::AcquireFailed { .. } => self.attempts += 1,
+            // A client that has queued can start its work later than one that is granted at once.
+            EventKind::Queued { client: ClientId::A, .. } => {
+                self.milestones.hash(&mut self.history)
+            }
             EventKind::LockEnded { reason, .. } => {
                 self.is_lock_lost = reason != LockEndReason::Released
             }

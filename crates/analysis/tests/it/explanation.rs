@@ -233,3 +233,12 @@ fn lock_that_a_replica_restores_is_not_called_reacquired() {
         assert!(describes(&step.kind, &run.trace.events[step.event]), "{step:?}");
     }
 }
+
+#[test]
+fn lock_survives_at_the_promotion_even_if_the_old_primary_keeps_running() {
+    let query = "service=shedlock&scenario=custom&renew=on&abort=on&work=8.943&clients=5&seed=2178332610&faults=split:C:unlock~0.75:8.25&extend=blind";
+    let run = Run::of(&locksim_test_support::resolve_query(query));
+    let step = &explain(&run).chain.steps[1];
+    assert!(matches!(step.kind, StepKind::LockKept(_, Protection::Replicated)), "{step:?}");
+    assert!(describes(&step.kind, &run.trace.events[step.event]), "{step:?}");
+}

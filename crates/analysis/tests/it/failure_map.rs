@@ -269,3 +269,10 @@ fn map_finds_a_loss_that_depends_on_the_draws_of_a_pool() {
         map_of("service=postgres&latency=1607.628&jitter=2605&seed=3142489449&pool=transaction");
     assert!(map.strips.iter().any(has_loss));
 }
+
+#[test]
+fn map_finds_a_loss_just_after_the_pause_that_spares_a_the_queue() {
+    let map =
+        map_of("lease=2.75&renew=off&work=2.599&hold=2.138336&latency=250&starts=1.25&recheck=off");
+    assert!(has_loss(strip_at(&map, FaultSite::PauseAfter(Statement::Acquire))));
+}

@@ -213,3 +213,9 @@ fn search_agrees_if_a_later_write_overtakes_the_delayed_one() {
     let query = "service=chubby&workload=cron&lease=1.216328&renew=on&work=0.465911&every=1.5&hold=1.161714&interval=2.85&unlock=early";
     assert_agree(query, parse_kinds("pause.delay", '.').expect("fault kinds should be valid"), 1);
 }
+
+#[test]
+fn restart_that_keeps_the_locks_is_searched_as_a_refusing_outage() {
+    let query = "service=shedlock&lease=1&renew=work&work=1.5&latency=295.777&starts=1.5&worst-backoff=on&retry=300&max-wait=1.589678";
+    assert_agree(query, parse_kinds("refuse.forget", '.').expect("fault kinds should be valid"), 1);
+}

@@ -76,12 +76,18 @@ impl Holder<'_> {
         let survived =
             fault.filter(is_needed).and_then(|fault| fault.end_event).filter(is_in_tenure);
         let shown = survived.unwrap_or(start);
-        if let Some(protection) = fault.and_then(|fault| self.immunity(fault)) {
-            let end = fault.and_then(|fault| fault.end_event).filter(is_in_tenure);
-            return Some((
-                end.filter(|_| self.attempt.period.is_none()).unwrap_or(shown),
-                protection,
-            ));
+        if let Some((fault, protection)) =
+            fault.and_then(|fault| Some((fault, self.immunity(fault)?)))
+        {
+            let end =
+                fault.end_event.filter(is_in_tenure).filter(|_| self.attempt.period.is_none());
+            // A promotion decides at once, however long the old primary keeps running.
+            let event = if protection == Protection::Replicated {
+                fault.event
+            } else {
+                end.unwrap_or(shown)
+            };
+            return Some((event, protection));
         }
         if self.attempt.leaked_at.is_some() && self.is_stuck() {
             return Some((shown, Protection::Leaked));

@@ -300,6 +300,8 @@ impl Enumerator {
                     FaultKind::Delay => target.writer().is_some(),
                     FaultKind::ClockJump => has_clocks && target.client().is_some() == by_clients,
                     FaultKind::ClockRollback => has_clocks,
+                    // Otherwise it is a refusing outage, which has to end at a step.
+                    FaultKind::StateLossOutage => !setup.profile().persists_locks(),
                     _ => true,
                 };
                 let search_extents =

@@ -473,14 +473,20 @@ fn reads_are_labeled_and_tokens_appear_only_if_storage_checks_them() {
 
 #[test]
 fn read_shows_data_stored_when_it_was_served() {
-    for params in sample(any_setups()).take(sweep::input_count(1_000)) {
+    let tie = locksim_test_support::resolve_query(
+        "scenario=revoke&lease=2.75&renew=off&work=3&latency=250&starts=1.75",
+    );
+    for params in sample(any_setups()).take(sweep::input_count(1_000)).chain([*tie.params()]) {
         let run = Run::of(&params.resolve());
-        // With zero latency, reads and writes can happen at the same instant, so skip those runs.
-        for read in run.reads.iter().filter(|_| !params.latency.is_zero()) {
-            let stored = run.accepted_writes.iter().rfind(|write| write.at <= read.served_at);
-            assert_eq!(
-                stored.map(|it| it.authors.clone()).unwrap_or_default(),
-                read.authors,
+        for read in &run.reads {
+            // Storage may serve a read before or after the writes of the same instant.
+            let writes = &run.accepted_writes;
+            let before = writes.partition_point(|write| write.at < read.served_at);
+            let until = writes.partition_point(|write| write.at <= read.served_at);
+            let stored =
+                |count: usize| writes[..count].last().map_or(&[][..], |write| &write.authors);
+            assert!(
+                (before..=until).any(|count| stored(count) == read.authors),
                 "{}",
                 query_string(&params)
             );
