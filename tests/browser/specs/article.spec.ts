@@ -123,7 +123,7 @@ test("a prerendered figure starts the app once it is in view", async ({ page, ba
 for (const { query, role, name, result } of [
   { query: "storage=fencing&controls=storage", role: "switch", name: "Fencing", result: "B’s write is lost." },
   { query: "pause=9&controls=storage", role: "switch", name: "Fencing", result: "B’s write is safe." },
-  { query: "pause=9", role: "button", name: /Client B acquires/, result: "Client B" },
+  { query: "pause=9", role: "button", name: /Client B acquires/, result: "accepts B’s write" },
   { query: "pause=3&quiz=loss", role: "button", name: "No", result: "Correct." },
 ] as const) {
   test(`a tap on “${name}” in “${query}” shows that it waits for the download, and then takes effect`, async ({
@@ -227,5 +227,5 @@ test("Share warns of the gap in fencing, and offers tokens on reads", async ({ p
 test("a figure without the Fencing switch says why another service turns fencing off", async ({ page }) => {
   await page.goto("v1/?storage=fencing&controls=service");
   await page.getByRole("combobox").selectOption({ label: "Redis" });
-  await expect(page.locator("#simulator .notice")).toContainText("tokens");
+  await expect(page.locator("#simulator .notice")).toContainText("Redis has no fencing token");
 });

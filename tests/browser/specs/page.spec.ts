@@ -568,7 +568,9 @@ test("the embed snippet and its preview follow the selected options", async ({ p
   await expect(snippet).toHaveValue(/<lock-simulator /);
   await expect(page.getByRole("combobox", { name: "Script from" })).toHaveCount(process.env.NPM_PACKAGE ? 1 : 0);
   await page.getByRole("combobox", { name: "Embed in", exact: true }).selectOption("an iframe");
-  await expect(snippet).toHaveValue(new RegExp(`^<iframe src="${baseURL}v1/\\?service=redis" title="Redis: A pauses"`));
+  await expect(snippet).toHaveValue(
+    new RegExp(`^<iframe src="${baseURL}v1/\\?service=redis" title="Redis: A pauses for 8 s"`),
+  );
   const preview = page.frameLocator(".preview iframe");
   await expect(preview.locator(".cap")).toHaveText("B’s write is lost.");
   const before = await page.evaluate(() => history.length);

@@ -44,7 +44,7 @@ fn scripts_and_guide_use_same_events_and_attributes() {
     assert_eq!(handled.collect::<BTreeSet<_>>(), names);
     let emitted = figure.split(" notify(\"").skip(1).filter_map(|call| call.split('"').next());
     // These messages are internal to the element and its frame.
-    let emitted = emitted.filter(|name| !["hello", "key"].contains(name));
+    let emitted = emitted.filter(|name| !["hello", "key", "preview"].contains(name));
     assert_eq!(emitted.collect::<BTreeSet<_>>(), names);
     let types = include_str!("../../../assets/package/index.d.ts");
     for name in names.iter().filter(|&&name| name != "height") {
