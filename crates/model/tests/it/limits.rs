@@ -162,6 +162,39 @@ fn holder_survives_pause_within_limit_at_random_times() {
 }
 
 #[test]
+fn limits_hold_if_lease_expires_exactly_at_a_scan() {
+    for service in ["etcd", "zookeeper"] {
+        for options in ["workload=cron&work=1.75&interval=4.1&unlock=early", "renew=off", "work=8"]
+        {
+            let lock =
+                resolve_query(&format!("service={service}&lease=4&scenario=custom&{options}"));
+            let limits = Limits::of(lock.setup());
+            let pause = tolerated_duration(limits.pause).map(|limit| Fault::pause(A, limit));
+            let outages = limits
+                .outages
+                .iter()
+                .filter_map(|outage| Some(outage.mode.to_fault(outage.limit.duration.finite()?)));
+            for fault in pause.into_iter().chain(outages) {
+                // The service or the client starts to time the lease on a whole number of scans.
+                for (start, step) in [1_960, 1_980]
+                    .into_iter()
+                    .flat_map(|start| (5..250).map(move |step| (start, step)))
+                {
+                    let starts = StartTimes::default().with(A, millis(start)).with(B, seconds(2));
+                    let faults = [fault.with_start(Start::At(at_millis(start + step * 20)))].into();
+                    let trace = run(Params { starts, faults, ..*lock.params() });
+                    let release = trace.events.iter().position(|event| {
+                        event.kind == EventKind::Releasing && Some(fault) != pause
+                    });
+                    let events = &trace.events[..release.unwrap_or(trace.events.len())];
+                    assert!(!loses_lock_in(&trace.setup, events), "{}", trace.resolved.print());
+                }
+            }
+        }
+    }
+}
+
+#[test]
 fn first_holder_and_waiter_survive_pause_within_limit_at_every_step() {
     let (mut tried, mut failures) = (0, Vec::new());
     let regressions = [

@@ -10,7 +10,7 @@ use crate::limits::worst_case::{
 use crate::protocol::{Protocol, ReleaseMode};
 use crate::random::Backoff;
 use crate::setup::{AbortPolicy, ClientSetup, RenewalPolicy, Setup};
-use crate::time::Time;
+use crate::time::{Duration, Time};
 
 /// Returns runs that cover every situation that the holder can be in. They vary the holder's
 /// behavior, its position in the wait queue, and its timing relative to the service's expiry scans.
@@ -109,8 +109,8 @@ fn queue_positions(run: Setup, has_queue: bool) -> impl Iterator<Item = Setup> {
     [run.with_clients_up_to(B)].into_iter().chain(behind)
 }
 
-/// Returns two copies of `run` with shifted start times. In one, A's first lease expires just
-/// before the service's expiry scan. In the other, A's last lease does.
+/// Returns two copies of `run` with shifted start times. In one, A's first lease expires at the last
+/// moment that an expiry scan of the service covers. In the other, A's last lease does.
 fn worst_offsets(run: Setup, is_outage: bool) -> [Setup; 2] {
     let profile = run.profile();
     let Some(lease) = profile.lease() else { return [run; 2] };
@@ -119,8 +119,12 @@ fn worst_offsets(run: Setup, is_outage: bool) -> [Setup; 2] {
     // from when the reply arrived.
     let transit = run.latency * if is_outage { 2 } else { 1 };
     let last = (run.has_renewals() && !profile.scan_period.is_zero()).then(|| last_expiry(&run));
+    // ZooKeeper leaves a lease that expires exactly at a scan to the next one, but etcd does not.
+    let is_scan_inclusive = !is_outage
+        && matches!(profile.protocol, Protocol::Sessions(rules) if !rules.expiry_scan_interval.is_zero());
+    let lead = if is_scan_inclusive { Duration::ZERO } else { MICROSECOND };
     [first, last.flatten().unwrap_or(first)]
-        .map(|expiry| align_to_tick(run, expiry.since(Time::ZERO) + transit + MICROSECOND))
+        .map(|expiry| align_to_tick(run, expiry.since(Time::ZERO) + transit + lead))
 }
 
 /// Returns the time at which A's lease expires after its last renewal.
