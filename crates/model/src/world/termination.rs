@@ -137,7 +137,7 @@ impl World {
         }
         let (holder, never_expires) = (&self.clients[id.index()], !self.profile().expires());
         match holder.status() {
-            Hung => never_expires || holder.keeps_renewing(self.now),
+            Hung => never_expires || holder.keeps_renewing(self.now) && !self.has_lapsing_key(),
             Exited => never_expires,
             // The client does not know that it holds the lock, and will never find out unless the
             // grant is still in flight.
@@ -145,6 +145,14 @@ impl World {
             Releasing => never_expires && self.is_locked_out(id),
             Working => false,
         }
+    }
+
+    /// Returns whether a holder's key expires between its renewals. Even if each renewal recreates
+    /// the key, another client can acquire the lock in a gap.
+    fn has_lapsing_key(&self) -> bool {
+        let (setup, profile) = (self.setup(), self.profile());
+        matches!(profile.protocol, Protocol::Keys(_))
+            && setup.renewal_interval() > profile.granted_lease
     }
 
     /// Returns whether a client cannot acquire the lock even when it is free. Either the client
