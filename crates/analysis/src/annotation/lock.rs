@@ -25,8 +25,8 @@ pub enum LockAnnotation {
         value: Option<LockValue>,
         /// The client's local lease deadline.
         until: Time,
-        /// Whether the client has already lost the lock, according to the service.
-        is_lost: bool,
+        /// What the grant is worth when it arrives.
+        grant: GrantState,
         /// Whether the message that granted the lock was delayed or lost.
         is_delayed: bool,
     },
@@ -76,6 +76,17 @@ pub enum LockAnnotation {
     },
 }
 
+/// The service's view of a lock that a client has just been told it holds.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum GrantState {
+    /// The client holds the lock.
+    Held,
+    /// The lock has already ended.
+    Lost,
+    /// Only a primary that has been replaced knows of the lock.
+    FromOldPrimary,
+}
+
 /// A summary of one lease renewal and all later renewals in the same attempt.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct RenewalSeries {
@@ -123,7 +134,13 @@ impl LockAnnotation {
                 token,
                 value: value.filter(|_| setup.profile().has_lock_values),
                 until,
-                is_lost: !tracker.holds(me),
+                grant: if tracker.holds(me) {
+                    GrantState::Held
+                } else if run.is_granted_by_old_primary(client()) {
+                    GrantState::FromOldPrimary
+                } else {
+                    GrantState::Lost
+                },
                 is_delayed: client()
                     .tenure
                     .is_some_and(|it| run.delayed_grant(client(), it).is_some()),

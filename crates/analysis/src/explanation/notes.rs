@@ -82,6 +82,8 @@ pub enum Note {
     LuckyTiming,
     /// This client writes without a valid lease or lock, but the writes happen not to collide.
     UnguardedWrite(ClientId),
+    /// This client writes under a lock from a replaced primary, but the writes happen not to collide.
+    OldPrimaryWrite(ClientId),
     /// A late write would have collided with that of a waiter that has given up.
     SparedWaiter {
         /// The client that writes late.
@@ -133,7 +135,11 @@ impl Note {
     pub(super) fn is_luck(&self) -> bool {
         matches!(
             self,
-            Note::LuckyTiming | Note::UnguardedWrite(_) | Note::NeverResumes(_) | Note::LuckyPool
+            Note::LuckyTiming
+                | Note::UnguardedWrite(_)
+                | Note::OldPrimaryWrite(_)
+                | Note::NeverResumes(_)
+                | Note::LuckyPool
         )
     }
 }
@@ -427,7 +433,16 @@ impl Notes<'_> {
     fn luck(&self) -> Option<Note> {
         let (run, outcome) = (self.run, &self.run.trace.outcome);
         if let Some(write) = unguarded_write(run).filter(|_| outcome.work_overlap.is_zero()) {
-            return Some(Note::UnguardedWrite(write.write.client));
+            let client = write.write.client;
+            return Some(
+                if write.has_lease
+                    && run.is_granted_by_old_primary(run.attempt_at(client, write.at))
+                {
+                    Note::OldPrimaryWrite(client)
+                } else {
+                    Note::UnguardedWrite(client)
+                },
+            );
         }
         let is_unchecked =
             !run.is_recurring() && run.setup().clients.iter().all(|client| !client.checks_lease);
@@ -527,9 +542,18 @@ impl Notes<'_> {
     /// Says why the first fault of a safe run is harmless, if it has missed every holder.
     fn add_idle_fault(&mut self) {
         let is_stated = self.chain.steps.iter().any(|step| step.fault().is_some());
+        // A lock from an old primary is no tenure, because the service does not know of it.
+        let strands_holder = |observed: &ObservedFault| {
+            observed.fault.kind == FaultKind::SplitBrain
+                && self.run.attempts().any(|attempt| {
+                    observed.fault.target == Target::Client(attempt.id)
+                        && self.run.is_granted_by_old_primary(attempt)
+                })
+        };
         let misses_holders = |observed: &&ObservedFault| {
             !self.noted.contains(&Cause::Fault(observed.fault))
                 && observed.fault.kind != FaultKind::ReleaseFailure
+                && !strands_holder(observed)
                 && self.run.tenures.iter().all(|tenure| {
                     !affects(observed, tenure.client, self.run)
                         || !observed.overlaps(tenure.span.from, tenure.span.to)

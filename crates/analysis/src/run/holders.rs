@@ -73,6 +73,14 @@ impl Run {
         }
     }
 
+    /// Returns whether a client that has acquired the lock got it only from a replaced primary.
+    pub(crate) fn is_granted_by_old_primary(&self, client: &ClientAttempt) -> bool {
+        let mut earlier =
+            self.trace.events.iter().take_while(|event| Some(event.at) <= client.acquired_at);
+        client.tenure.is_none()
+            && earlier.any(|event| event.kind.client_on_old_primary() == Some(client.id))
+    }
+
     /// Returns why a client continues after losing the lock.
     pub fn stale_holder_reason(&self, client: &ClientAttempt) -> StaleHolderReason {
         let mut events = self.trace.events.iter();

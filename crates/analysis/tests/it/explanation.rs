@@ -99,7 +99,9 @@ fn is_start_of(fault: FaultKind, kind: EventKind) -> bool {
         }
         FaultKind::MessageLoss => matches!(kind, E::MessageDelayed { by: None, .. }),
         FaultKind::Partition => matches!(kind, E::Partitioned { .. }),
-        FaultKind::SplitBrain => matches!(kind, E::Partitioned { .. } | E::ReplicaPromoted { .. }),
+        FaultKind::SplitBrain => {
+            is_start_of(FaultKind::Partition, kind) || is_start_of(FaultKind::Failover, kind)
+        }
         FaultKind::ClockJump | FaultKind::ClockRollback => matches!(
             kind,
             E::ServerClockJumped { .. }
@@ -240,5 +242,14 @@ fn lock_survives_at_the_promotion_even_if_the_old_primary_keeps_running() {
     let run = Run::of(&locksim_test_support::resolve_query(query));
     let step = &explain(&run).chain.steps[1];
     assert!(matches!(step.kind, StepKind::LockKept(_, Protection::Replicated)), "{step:?}");
+    assert!(describes(&step.kind, &run.trace.events[step.event]), "{step:?}");
+}
+
+#[test]
+fn split_of_a_partitioned_client_starts_with_the_failover() {
+    let query = "service=chubby&scenario=custom&faults=split:A:0:13.546,split:A:4.25";
+    let run = Run::of(&locksim_test_support::resolve_query(query));
+    let step = explain(&run).chain.steps.pop().expect("the run has a chain");
+    assert_eq!(run.trace.events[step.event].kind, EventKind::LeaderLost);
     assert!(describes(&step.kind, &run.trace.events[step.event]), "{step:?}");
 }

@@ -1,7 +1,7 @@
 //! Describes lock events from the client's point of view.
 
 use locksim_analysis::annotation::{
-    AcquireFailure, ExpiryAwareness, LockAnnotation, RenewalSeries,
+    AcquireFailure, ExpiryAwareness, GrantState, LockAnnotation, RenewalSeries,
 };
 use locksim_model::protocol::Protocol;
 use locksim_model::{ClientId, RenewalPolicy, StorageCheckKind, Time};
@@ -26,16 +26,19 @@ impl Narrator<'_> {
                 let scope = if is_scoped { "transaction" } else { "connection" };
                 format!("Client {me} acquires the lock for the lifetime of its {scope}.")
             }
-            LockAnnotation::Acquired { token, value, until, is_lost, .. } => {
+            LockAnnotation::Acquired { token, value, until, grant, .. } => {
                 let credential = match (token, value) {
                     (None, Some(value)) => format!(" with the random value {value}"),
                     _ => token_suffix(token),
                 };
-                let acquisition = match is_lost {
-                    true => {
+                let acquisition = match grant {
+                    GrantState::Lost => {
                         format!("is told it holds the lock{credential}, but has already lost it")
                     }
-                    false => format!("acquires the lock{credential}"),
+                    GrantState::Held => format!("acquires the lock{credential}"),
+                    GrantState::FromOldPrimary => {
+                        format!("acquires the lock{credential} from the old primary")
+                    }
                 };
                 let validity = match until {
                     Time::NEVER => "The lock never expires".into(),
@@ -190,7 +193,7 @@ impl Narrator<'_> {
 
 pub(super) fn caption_lock(me: ClientId, annotation: LockAnnotation) -> Option<String> {
     Some(match annotation {
-        LockAnnotation::Acquired { is_delayed: true, is_lost: false, .. } => {
+        LockAnnotation::Acquired { is_delayed: true, grant: GrantState::Held, .. } => {
             format!("Client {me} finally learns that it holds the lock.")
         }
         LockAnnotation::Acquired { is_delayed: true, .. } => {

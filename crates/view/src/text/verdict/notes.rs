@@ -83,6 +83,10 @@ impl VerdictWriter<'_> {
                 "{client}’s {} arrives late, when {client} can no longer rely on the lock, but happens to collide with no other",
                 self.write_noun()
             ),
+            Note::OldPrimaryWrite(client) => format!(
+                "after the failover, {client} holds the lock only on the old primary, but its {} happens to collide with no other",
+                self.write_noun()
+            ),
             Note::SparedWaiter { writer, lateness, waiter, victim } => format!(
                 "{writer} writes without the lock, {} after losing it. {victim}’s write would be lost if {waiter} had kept trying",
                 format_approx(*lateness)

@@ -257,7 +257,11 @@ fn verdict_agrees_with_trace_table_and_json_export() {
             || outcome.late_accepted > 0
             || params.unlock != Params::default().unlock;
         let has_lapsed = has_event(&trace, |kind| kind == EventKind::LocalLeaseExpired);
-        let is_exposed = outcome.is_unsafe() || has_lost_lock || has_lapsed;
+        let writes_on_old_primary = trace.events.iter().any(|split| {
+split.kind.client_on_old_primary().is_some_and(|client| trace.events.iter().any(|event| event.at >= split.at && matches!(event.kind, EventKind::WriteAccepted { write, .. } if write.client == client)))
+});
+        let is_exposed =
+            outcome.is_unsafe() || has_lost_lock || has_lapsed || writes_on_old_primary;
         claim("luck", is_exposed && !outcome.is_protected || trace.setup.profile().is_pooled());
         claim("protects the data", outcome.is_protected);
         claim("writes late", outcome.late_accepted > 0);
@@ -430,4 +434,13 @@ fn verdict_counts_faults_and_lost_writes_correctly() {
 #[test]
 fn verdict_explains_why_fencing_accepted_late_write() {
     assert_verdicts_contain(&[("storage=fencing&pause=5.2", "Storage has not seen 34 yet")]);
+}
+
+#[test]
+fn lock_from_the_old_primary_is_neither_lost_nor_late() {
+    let run = run_query("service=redis&scenario=custom&starts=0,3&faults=split:B:2").analyzed();
+    let (verdict, log) = (verdict_of(&run).to_string(), log_text(&run));
+    assert!(verdict.contains("B holds the lock only on the old primary"), "{verdict}");
+    assert!(!verdict.contains("no holder is affected"), "{verdict}");
+    assert!(log.contains("from the old primary") && !log.contains("already lost"), "{log}");
 }
