@@ -2,12 +2,13 @@
 
 use std::sync::LazyLock;
 
-use locksim_check::adviser::with_proposed_settings;
+use locksim_check::adviser::{assess, with_proposed_settings};
+use locksim_check::query::CheckQuery;
 use locksim_model::limits::{Limit, LimitValue, Limits, OutageLimit};
 use locksim_model::{
     ClientId, Duration, Extent, Fault, FaultKind, OutageMode, Setup, Start, Target, Time,
 };
-use locksim_params::library::{LibrarySpec, Remedy, Variant};
+use locksim_params::library::{LibraryId, LibrarySpec, Remedy, Variant};
 use locksim_params::{Params, Resolved};
 
 use super::clients::{Case, Prediction, RenewalPhase, Timeline};
@@ -33,7 +34,9 @@ pub fn cases(library: &LibrarySpec) -> Vec<Case> {
     let Some(client) = library.example_client() else { return Vec::new() };
     let variants = client.variants.iter().flat_map(|variant| variant_cases(library, variant));
     let remedies = library.remedies.iter().flat_map(|remedy| remedy_cases(library, remedy));
-    let advice = advice_cases(library).into_iter().flatten();
+    let on_schedule = (library.id == LibraryId::ShedLock).then(aligned_timer_cases).flatten();
+    let advice =
+        advice_cases(library).into_iter().flatten().chain(on_schedule.into_iter().flatten());
     variants.chain(remedies).chain(advice).chain(storage_and_claim_cases(library)).collect()
 }
 
@@ -172,6 +175,28 @@ pub fn advice_cases(library: &LibrarySpec) -> Option<[Case; 2]> {
             "Recommendation from Check my lock",
             title,
             run.edit(|it| it.latency = Duration::from_millis(4)),
+        )
+    }))
+}
+
+/// Returns the cases of a fix that meets its failover time of 12 s only if the instances’ timers stay
+/// close together: a late instance before the fix, the same after it, and a crash after it.
+pub fn aligned_timer_cases() -> Option<[Case; 3]> {
+    let settings = "library=shedlock&every=10&lease=1&work=2&db-time=on";
+    let (original, _) = CheckQuery::parse(&format!("{settings}&wait=12"));
+    let fixed = assess(&original).proposed?.query.lock.lease;
+    let cases = [
+        ("A late instance, with the original lease", original.lock.lease, "starts=0,1.5"),
+        ("A late instance, with the proposed lease", fixed, "starts=0,1.5"),
+        ("A crash, with the proposed lease", fixed, "starts=0,0.7&faults=crash:A:work~0.3"),
+    ];
+    Some(cases.map(|(title, lease, scenario)| {
+        let params = LibraryId::ShedLock
+            .params_with(&format!("{settings}&latency=5&scenario=custom&{scenario}"));
+        Case::from_snippet(
+            "Recommendation for timers that fire together",
+            title,
+            Params { lease, ..params }.resolve(),
         )
     }))
 }

@@ -84,6 +84,25 @@ fn real_clients_fail_with_original_settings_and_pass_with_recommended_code() {
 }
 
 #[test]
+fn fix_for_aligned_timers_excludes_a_late_instance_and_recovers_at_the_next_run() {
+    let record = cases();
+    let planned = plan::aligned_timer_cases().expect("the checker proposes a lease");
+    // The second in which B acquires the lock: during A’s work, never, and in the next period.
+    for (case, second) in planned.iter().zip([Some(1), None, Some(10)]) {
+        let recorded = record.iter().find(|other| other.has_same_inputs(case)).expect(RERUN_HINT);
+        let timelines = recorded.runs.iter().flat_map(|run| &run.timeline);
+        let real: Vec<_> = timelines
+            .map(|real| real.time_of(('B', ClientAction::Acquires)).map(|millis| millis / 1_000))
+            .collect();
+        assert!(
+            real.len() >= 3 && real.iter().all(|real| *real == second),
+            "{}: {real:?}",
+            case.query
+        );
+    }
+}
+
+#[test]
 fn library_spec_versions_match_recorded_runs() {
     for case in cases() {
         let (Some(library), Some(run)) = (case.resolved().params().library(), case.runs.last())
