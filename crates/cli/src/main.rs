@@ -27,7 +27,7 @@ use locksim_view::course::Exercise;
 use locksim_view::diagram;
 use locksim_view::diagram::{Diagram, Placement, Scene, Theme, svg_file};
 use locksim_view::export;
-use locksim_view::text::assumption::assuming;
+use locksim_view::text::assumption::{assuming, describe_assumption};
 use locksim_view::text::library::validation_error;
 use locksim_view::text::limits::{ASSUMPTIONS, caveats, limit_rows};
 use locksim_view::text::search::{SearchSummary, answer_label, describe_bounds, format_run_count};
@@ -298,7 +298,7 @@ fn limits(query: &ResolvedQuery, format: Format) -> String {
             replace_nbsp(&format!("{text}\n{}", notes.join(" ")))
         }
         Format::Json => {
-            let limit = |Limit { duration, witness }| match duration {
+            let value = |Limit { duration, witness }| match duration {
                 LimitValue::Finite(duration) => {
                     json!({ "us": duration, "witness": witness_query(witness) })
                 }
@@ -306,16 +306,28 @@ fn limits(query: &ResolvedQuery, format: Format) -> String {
                     json!({ "us": null, "why": reason, "witness": witness_query(witness) })
                 }
             };
+            let limit = |kind, limit: Limit| {
+                let assumptions = Assumption::of_limit(query.run(), kind, limit.duration);
+                let mut json = value(limit);
+                json["conditions"] = assumptions
+                    .into_iter()
+                    .map(|assumption| replace_nbsp(&describe_assumption(assumption)))
+                    .collect();
+                json
+            };
             let (loss, OutageLimit { mode, limit: worst }) = (limits.loss, limits.worst_outage());
-            let modes = limits.outages.iter().map(|it| (it.mode.keyword(), limit(it.limit)));
-            let mut outage = limit(worst);
+            let modes = limits
+                .outages
+                .iter()
+                .map(|outage| (outage.mode.keyword(), limit(LimitKind::Outage, outage.limit)));
+            let mut outage = limit(LimitKind::Outage, worst);
             outage["form"] = mode.keyword().into();
             outage["forms"] = json!(modes.collect::<BTreeMap<_, _>>());
             let json = json!({
                 "query": query.print(),
-                "pause": limit(limits.pause),
+                "pause": limit(LimitKind::Pause, limits.pause),
                 "outage": outage,
-                "takeover": limit(limits.failover),
+                "takeover": limit(LimitKind::Failover, limits.failover),
                 "loss": { "ruled_out": loss == DataLoss::RuledOut, "witness": loss.witness().and_then(witness_query) },
             });
             format!("{json:#}")

@@ -418,7 +418,8 @@ impl Context<'_> {
                 "In the worst case, your settings tolerate only {}{condition}{}.{}",
                 self.tolerance(requirement),
                 assuming(self.diagnosis.assumptions(requirement)),
-                self.session_cap()
+                // A cap that the user has not stated is among the assumptions.
+                self.params.max_session.map(|_| self.session_cap()).unwrap_or_default()
             ),
             LimitValue::Unknown => {
                 "The model cannot determine how much your settings tolerate.".into()

@@ -80,11 +80,7 @@ fn long_pause_requires_raising_zookeeper_session_cap() {
     assert_eq!(changes(input), "lease=75&max-session=75");
     assert_report_contains(
         input,
-        &[
-            "caps your session timeout at 40 s",
-            "sessionTimeoutMs(75000)",
-            "maxSessionTimeout=75000",
-        ],
+        &["grants a session timeout of 40 s", "sessionTimeoutMs(75000)", "maxSessionTimeout=75000"],
     );
 }
 

@@ -85,6 +85,13 @@ fn each_limit_has_duration_and_example_run_or_says_why_not() {
 }
 
 #[test]
+fn limits_as_json_state_their_conditions() {
+    let limits = json("limits", &["workload=leader"]);
+    assert!(limits["outage"]["conditions"][0].to_string().contains("reconnect backoff"));
+    assert_eq!(limits["takeover"]["conditions"], Value::Array(Vec::new()));
+}
+
+#[test]
 fn grade_prints_row_per_student_and_explains_rejections() {
     let file = concat!(env!("CARGO_TARGET_TMPDIR"), "/homework.txt");
     let solved = "Ada L. https://example.org/exercises.html?exercise=1&pause=9\r\n".repeat(13);
