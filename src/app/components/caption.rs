@@ -58,7 +58,7 @@ pub fn Caption(
         let is_shown = !mode.get().is_in_playback() || quiz.answered().is_some();
         if is_shown { note() } else { String::new() }
     };
-    let at_rest = Signal::derive(move || match quiz.open_question() {
+    let at_rest = Memo::new(move |_| match quiz.open_question() {
         Some(question) => CaptionText { headline: question.playhead.caption.clone(), note: note() },
         // The feedback has a row of its own.
         None if mode.get().is_quiz() => CaptionText::headline(title(run, player)),
@@ -105,6 +105,7 @@ impl CaptionText {
 #[component]
 pub fn CaptionSpace(
     /// The text while the whole run or a question is displayed.
+    #[prop(into)]
     at_rest: Signal<CaptionText>,
 ) -> impl IntoView {
     let run = use_run();

@@ -8,7 +8,7 @@ use locksim_params::{Key, Keyword, Resolved, Scenario, schema};
 use locksim_view::diagram::Placement;
 use locksim_view::embed::{has_full_sentence, other_settings};
 use locksim_view::text::{
-    SWITCH_STATES, describe_options_except, describe_storage_check, duration_preposition,
+    SWITCH_STATES, describe_non_defaults, describe_storage_check, duration_preposition,
     duration_suffix, fencing_note, granted_lease_suffix, scenario_option_label, scenario_suffix,
     service_name, short_scenario_suffix, workload_clause, workload_name,
 };
@@ -70,7 +70,7 @@ fn OtherSettings() -> impl IntoView {
     let url = use_url();
     let text = move || match url.query() {
         query if url.place() == Placement::Page && !query.shows_map() => {
-            describe_options_except(query.run(), &[])
+            describe_non_defaults(query.run())
         }
         query => other_settings(&query),
     };

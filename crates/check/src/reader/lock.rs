@@ -26,9 +26,6 @@ const MAX_OCCURRENCES: usize = 8;
 /// Any further call may be.
 const MAX_EVALUATIONS: usize = 200;
 
-/// The remark on a reading whose value is the one that the library uses instead of zero.
-const RAISED_ZERO: &str = "the library raises 0 to this minimum";
-
 /// A library, or another way to write a lock, that the reader knows.
 #[derive(Clone, Copy, Debug)]
 pub struct LockKind {
@@ -112,6 +109,8 @@ pub struct Reading {
     pub fallback: Option<String>,
     /// For an irregular schedule, whose value is its shortest gap, the longest one.
     pub longest_gap: Option<Duration>,
+    /// Whether the text has a zero, and `value` is the minimum that the library uses instead.
+    pub is_raised: bool,
     /// Why the value is unknown, or how it was derived. May be empty.
     pub remark: String,
     /// The line of the option, from 1.
@@ -393,6 +392,7 @@ impl<'a> Scan<'a> {
             value: None,
             fallback: None,
             longest_gap: None,
+            is_raised: false,
             remark: remark.into(),
             line: self.source.line(occurrence.tokens.start),
             span: self.source.bytes(&occurrence.tokens),
@@ -423,7 +423,8 @@ impl<'a> Scan<'a> {
             return vec![fixed(unset)];
         }
         let raised = option.if_zero.filter(|_| interpreted.value == OptionValue::Seconds(0.0));
-        let raised = raised.map(|value| Ok((value.into(), RAISED_ZERO)));
+        let is_raised = raised.is_some();
+        let raised = raised.map(|value| Ok((value.into(), "the library raises 0 to this minimum")));
         let own = match raised.unwrap_or_else(|| to_url_value(option.key, interpreted.value)) {
             Ok((value, _)) if is_fallback => Reading {
                 fallback: Some(value),
@@ -432,6 +433,7 @@ impl<'a> Scan<'a> {
             Ok((value, remark)) => Reading {
                 value: Some(value),
                 longest_gap: interpreted.value.longest_gap(),
+                is_raised,
                 ..unknown(option.key, remark)
             },
             Err(remark) => unknown(option.key, &remark),
@@ -509,6 +511,7 @@ impl<'a> Scan<'a> {
                 None => Reading {
                     value: None,
                     longest_gap: None,
+                    is_raised: false,
                     remark: "the text sets it more than once".into(),
                     ..first.clone()
                 },
@@ -539,10 +542,8 @@ impl<'a> Scan<'a> {
         let can_wait = self.kind.syntax.all_options().any(|it| it.key == Some(&schema::MAX_WAIT));
         let blocks = (is_own_job && can_wait && reading(&schema::MAX_WAIT).is_none())
             .then_some(Unmodeled::BlockingJob);
-        let zero = readings
-            .iter()
-            .any(|reading| reading.remark == RAISED_ZERO)
-            .then_some(Unmodeled::ZeroTimeout);
+        let zero =
+            readings.iter().any(|reading| reading.is_raised).then_some(Unmodeled::ZeroTimeout);
         let added = others.iter().filter_map(|found| found.option.adds);
         readings.sort_by_key(|it| it.span.start);
         let span = source.bytes(&(site.name..site.name + 1));

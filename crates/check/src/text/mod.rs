@@ -173,10 +173,7 @@ impl Report {
             is_met,
             condition: answer::condition(current),
             unchecked: answer::unchecked(current),
-            fix: FixText::of(assessment).map(|mut fix| {
-                fix.notes.extend(answer::conditions_of_fix(assessment, fix.gain.is_some()));
-                fix
-            }),
+            fix: FixText::of(assessment),
             conflict: assessment
                 .conflict
                 .map(|conflict| recommendations::describe_conflict(&conflict, current)),

@@ -9,6 +9,7 @@ use locksim_view::text::assumption::assuming;
 use locksim_view::text::limits::{format_exact_nowrap, round_down, round_up};
 use locksim_view::text::service_text;
 
+use super::answer::conditions_of_fix;
 use super::changes::{describe_values, remedy_title};
 use super::findings::describe_requirement;
 use super::recipes::storage_advice;
@@ -26,14 +27,18 @@ impl FixText {
         let fragments: Option<Vec<String>> =
             changes.iter().map(|setting| fragment(setting.key, lock)).collect();
         let notes = changes.iter().flat_map(|setting| notes_on_change(setting.key, lock));
+        let gain = describe_gain(&assessment.current, proposed);
         Some(FixText {
             title: format!("Set {}.", describe_values(&changes, lock)),
             code: fragments
                 .iter()
                 .map(|lines| CodeSnippet::new("In your code", &lines.join("\n")))
                 .collect(),
-            notes: notes.map(String::from).collect(),
-            gain: describe_gain(&assessment.current, proposed),
+            notes: notes
+                .map(String::from)
+                .chain(conditions_of_fix(assessment, gain.is_some()))
+                .collect(),
+            gain,
             costs: describe_tradeoffs(&assessment.current, proposed),
             query: proposed.query.print(),
         })

@@ -86,7 +86,7 @@ pub fn fencing_gap_warning(query: &ResolvedQuery) -> Option<String> {
         }));
     for (run, entered) in candidates {
         let verdict = Scene::try_quick(SceneSpec::of(&run.into()), Placement::Page)?.verdict;
-        if verdict.has_fencing_gap() {
+        if verdict.has_fencing_gap {
             let subject = entered.map_or("this figure says".into(), |duration| {
                 format!("a reader who enters {} sees", format_duration(duration))
             });

@@ -31,7 +31,7 @@ pub fn json(run: &Run, query: &str) -> String {
         .filter_map(|proof| Some((proof.property.proof_json_key()?.into(), value!(proof.events))))
         .collect();
     let verdict = verdict(run, &explain(run));
-    let Verdict { title, tone, steps, notes, causes } = &verdict;
+    let Verdict { title, tone, steps, notes, causes, .. } = &verdict;
     let verdict = value!({
         "title": title,
         "tone": tone,

@@ -9,7 +9,7 @@ mod outcome;
 use std::fmt;
 
 use locksim_analysis::Run;
-use locksim_analysis::explanation::{Explanation, StepKind, Tone};
+use locksim_analysis::explanation::{Explanation, Note, StepKind, Tone};
 use locksim_model::{Duration, Setup};
 use serde::{Deserialize, Serialize};
 
@@ -33,6 +33,8 @@ pub struct Verdict {
     pub causes: Vec<String>,
     /// The tone of the title, or `None` if it is neutral, as for an unknown outcome.
     pub tone: Option<Tone>,
+    /// Whether the run loses an update only because its reads carry no fencing token.
+    pub has_fencing_gap: bool,
 }
 
 /// One step of the explanation of a run.
@@ -48,16 +50,11 @@ pub struct VerdictStep {
 const FENCING_GAP_NOTE: &str = "No update would be lost if reads carried the token too.";
 
 impl Verdict {
-    /// Returns whether the run loses an update only because its reads carry no fencing token.
-    pub fn has_fencing_gap(&self) -> bool {
-        self.notes.iter().any(|note| note == FENCING_GAP_NOTE)
-    }
-
     /// Removes the steps and the notes. The remedy for the gap in fencing stays, because without
     /// it, the headline would say that fencing does not work.
     pub(crate) fn remove_explanation(&mut self) {
         self.steps.clear();
-        self.notes.retain(|note| note == FENCING_GAP_NOTE);
+        self.notes = Vec::from_iter(self.has_fencing_gap.then(|| FENCING_GAP_NOTE.into()));
     }
 
     /// Returns the steps and the notes as one paragraph.
@@ -106,6 +103,7 @@ pub fn verdict(run: &Run, explanation: &Explanation) -> Verdict {
         notes: notes.map(|note| nowrap_units(&note)).collect(),
         causes: causes.collect(),
         tone: *tone,
+        has_fencing_gap: explanation.notes.iter().any(|note| matches!(note, Note::FencingGap)),
     }
 }
 
@@ -125,6 +123,7 @@ pub fn client_view_verdict(run: &Run) -> Verdict {
         notes: vec!["Client A sees only its own actions and the replies it receives.".into()],
         causes: Vec::new(),
         tone: None,
+        has_fencing_gap: false,
     }
 }
 
@@ -137,6 +136,7 @@ pub fn loss_threshold_verdict(duration: Duration, verdict: &Verdict) -> Verdict 
         title: format!("Less than {}.", nowrap_duration(&format_exact(threshold_below(duration)))),
         steps: Vec::new(),
         notes: vec![note.into()],
+        has_fencing_gap: false,
         ..verdict.clone()
     }
 }
