@@ -142,7 +142,8 @@ pub enum RunEndReason {
     Complete,
     /// Work remains, but no pending event can unblock it.
     Deadlock,
-    /// The run reached its step or time limit before it finished, or its setup is invalid.
+    /// The run reached its step or time limit before it finished, its periods do not show how it
+    /// ends, or its setup is invalid.
     #[serde(rename = "cut-short")]
     Truncated,
 }

@@ -178,6 +178,11 @@ impl Client {
                 && self.held_lock.is_some_and(|lock| !lock.lost && lock.local_deadline > now)
     }
 
+    /// Returns whether the client still sends renewals, even if its local lease has expired.
+    pub fn sends_renewals(&self) -> bool {
+        self.setup.renewal != RenewalPolicy::Never && self.held_lock.is_some_and(|lock| !lock.lost)
+    }
+
     /// Returns whether the client is polling for the lock with no limit on attempts.
     pub fn is_polling(&self) -> bool {
         self.phase == Phase::Waiting

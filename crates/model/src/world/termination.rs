@@ -8,7 +8,7 @@ use crate::event_queue::{ScheduledEvent, Timer};
 use crate::message::{Envelope, Message};
 use crate::node::{ClientId, Period, ServerId};
 use crate::outcome::{RunEnd, RunEndReason};
-use crate::protocol::Protocol;
+use crate::protocol::{Protocol, RenewMode};
 use crate::time::{Duration, Time};
 use crate::workload::{ClientStatus, RunStatus};
 
@@ -40,7 +40,7 @@ pub enum StopReason {
 impl World {
     /// Returns the state to report if the run ends now.
     pub fn run_end(&self) -> RunEnd {
-        let ending = if self.config.is_invalid {
+        let ending = if self.config.is_invalid || self.awaits_gap_between_renewals() {
             RunEndReason::Truncated
         } else {
             self.progress.ending(self)
@@ -153,6 +153,16 @@ impl World {
         let (setup, profile) = (self.setup(), self.profile());
         matches!(profile.protocol, Protocol::Keys(_))
             && setup.renewal_interval() > profile.granted_lease
+    }
+
+    /// Returns whether a job resumes only if a timer happens to fire before a hung holder recreates
+    /// its key. Repeating job periods do not show whether one ever does.
+    fn awaits_gap_between_renewals(&self) -> bool {
+        matches!(self.profile().protocol, Protocol::Keys(rules) if rules.renew_mode == RenewMode::Naive)
+            && self.progress.schedule().is_some()
+            && self.has_lapsing_key()
+            && self.clients_in(&[Hung]).any(|id| self.clients[id.index()].sends_renewals())
+            && !self.is_deadlocked()
     }
 
     /// Returns whether a client cannot acquire the lock even when it is free. Either the client

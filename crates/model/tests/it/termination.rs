@@ -156,10 +156,12 @@ fn run_continues_until_slewed_client_clock_has_gained_its_skew() {
 }
 
 #[test]
-fn hung_holder_whose_key_lapses_between_renewals_is_no_deadlock() {
+fn hung_holder_whose_key_lapses_between_renewals_leaves_the_end_open() {
     let query = "library=laravel&scenario=custom&lease=0.5&renew=on&work=0.25&every=2.25&interval=0.6\
                  &latency=0&starts=0.25&once=on&extend=naive&faults=hang:A:work~0.125";
     for noop in ["", ",pause:A:2.625:0"] {
-        assert_eq!(run_query(&[query, noop].concat()).outcome.class(), OutcomeClass::Interrupted);
+        let outcome = &run_query(&[query, noop].concat()).outcome;
+        assert_eq!(outcome.class(), OutcomeClass::Interrupted);
+        assert_eq!(outcome.ending, RunEndReason::Truncated);
     }
 }
