@@ -136,7 +136,7 @@ impl LockAnnotation {
                 until,
                 grant: if tracker.holds(me) {
                     GrantState::Held
-                } else if run.is_granted_by_old_primary(client()) {
+                } else if run.holds_on_old_primary(client(), cursor.events()[index].at) {
                     GrantState::FromOldPrimary
                 } else {
                     GrantState::Lost

@@ -434,15 +434,11 @@ impl Notes<'_> {
         let (run, outcome) = (self.run, &self.run.trace.outcome);
         if let Some(write) = unguarded_write(run).filter(|_| outcome.work_overlap.is_zero()) {
             let client = write.write.client;
-            return Some(
-                if write.has_lease
-                    && run.is_granted_by_old_primary(run.attempt_at(client, write.at))
-                {
-                    Note::OldPrimaryWrite(client)
-                } else {
-                    Note::UnguardedWrite(client)
-                },
-            );
+            return Some(if run.holds_on_old_primary(run.attempt_at(client, write.at), write.at) {
+                Note::OldPrimaryWrite(client)
+            } else {
+                Note::UnguardedWrite(client)
+            });
         }
         let is_unchecked =
             !run.is_recurring() && run.setup().clients.iter().all(|client| !client.checks_lease);
@@ -543,17 +539,18 @@ impl Notes<'_> {
     fn add_idle_fault(&mut self) {
         let is_stated = self.chain.steps.iter().any(|step| step.fault().is_some());
         // A lock from an old primary is no tenure, because the service does not know of it.
-        let strands_holder = |observed: &ObservedFault| {
-            observed.fault.kind == FaultKind::SplitBrain
-                && self.run.attempts().any(|attempt| {
-                    observed.fault.target == Target::Client(attempt.id)
-                        && self.run.is_granted_by_old_primary(attempt)
-                })
+        let affects_stranded_holder = |observed: &ObservedFault| {
+            self.run.attempts().filter(|attempt| attempt.tenure.is_none()).any(|attempt| {
+                affects(observed, attempt.id, self.run)
+                    && attempt
+                        .acquired_at
+                        .is_some_and(|from| observed.overlaps(from, attempt.hold_ended_at))
+            })
         };
         let misses_holders = |observed: &&ObservedFault| {
             !self.noted.contains(&Cause::Fault(observed.fault))
                 && observed.fault.kind != FaultKind::ReleaseFailure
-                && !strands_holder(observed)
+                && !affects_stranded_holder(observed)
                 && self.run.tenures.iter().all(|tenure| {
                     !affects(observed, tenure.client, self.run)
                         || !observed.overlaps(tenure.span.from, tenure.span.to)

@@ -2,7 +2,7 @@
 
 use locksim_model::causes::SentWrite;
 use locksim_model::event::{LockEndReason, MessageTopic, Period};
-use locksim_model::{ClientId, Duration, FaultKind};
+use locksim_model::{ClientId, Duration, EventKind, FaultKind, Time};
 
 use super::Run;
 use super::types::ClientAttempt;
@@ -73,12 +73,20 @@ impl Run {
         }
     }
 
-    /// Returns whether a client that has acquired the lock got it only from a replaced primary.
-    pub(crate) fn is_granted_by_old_primary(&self, client: &ClientAttempt) -> bool {
-        let mut earlier =
-            self.trace.events.iter().take_while(|event| Some(event.at) <= client.acquired_at);
+    /// Returns whether, at `at`, a client has a lock that only a replaced primary knows of.
+    pub(crate) fn holds_on_old_primary(&self, client: &ClientAttempt, at: Time) -> bool {
+        let Some(acquired) = client.acquired_at.filter(|time| *time <= at) else { return false };
+        let mut earlier = self.trace.events.iter().rev().filter(|event| event.at <= at);
+        let is_stranded = earlier.find_map(|event| match event.kind {
+            EventKind::SplitBrainBegan { client: id, .. } if id == client.id => {
+                Some(event.at <= acquired)
+            }
+            EventKind::SplitBrainEnded { client: id } if id == client.id => Some(false),
+            _ => None,
+        });
         client.tenure.is_none()
-            && earlier.any(|event| event.kind.client_on_old_primary() == Some(client.id))
+            && is_stranded == Some(true)
+            && !self.is_local_lease_expired(client.id, at)
     }
 
     /// Returns why a client continues after losing the lock.

@@ -79,6 +79,10 @@ fn long_pause_requires_raising_zookeeper_session_cap() {
     let input = "library=curator&abort=off&work=40&pause=30&protects=work";
     assert_eq!(changes(input), "lease=75&max-session=75");
     assert_report_contains(
+        &format!("{input}&max-session=30"),
+        &["caps your session timeout at 30 s"],
+    );
+    assert_report_contains(
         input,
         &["grants a session timeout of 40 s", "sessionTimeoutMs(75000)", "maxSessionTimeout=75000"],
     );

@@ -21,10 +21,12 @@ impl Narrator<'_> {
             LockAnnotation::AcquireFailed { reason, count } => {
                 self.log_acquire_failure(me, reason) + &repeat_count_suffix(count)
             }
-            LockAnnotation::Acquired { .. } if !profile.has_lease() => {
+            LockAnnotation::Acquired { grant, .. } if !profile.has_lease() => {
+                let origin =
+                    if grant == GrantState::FromOldPrimary { " from the old primary" } else { "" };
                 let is_scoped = self.setup.check.kind() == StorageCheckKind::Transaction;
                 let scope = if is_scoped { "transaction" } else { "connection" };
-                format!("Client {me} acquires the lock for the lifetime of its {scope}.")
+                format!("Client {me} acquires the lock{origin} for the lifetime of its {scope}.")
             }
             LockAnnotation::Acquired { token, value, until, grant, .. } => {
                 let credential = match (token, value) {

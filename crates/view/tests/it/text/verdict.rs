@@ -233,6 +233,18 @@ fn comma_is_decimal_separator_unless_ambiguous() {
     assert_eq!(parse("12,000"), Err("“12,000” is ambiguous. Enter 12 or 12000.".into()));
 }
 
+/// Returns whether storage accepts a write of a client that has been left on an old primary.
+fn has_write_after_split(events: &[locksim_model::Event]) -> bool {
+    let mut stranded = Vec::new();
+    events.iter().any(|event| {
+        stranded.extend(event.kind.client_on_old_primary());
+        match event.kind {
+            EventKind::WriteAccepted { write, .. } => stranded.contains(&write.client),
+            _ => false,
+        }
+    })
+}
+
 #[test]
 fn verdict_agrees_with_trace_table_and_json_export() {
     for params in sample(any_setups()).take(sweep::input_count(3_000)) {
@@ -257,9 +269,7 @@ fn verdict_agrees_with_trace_table_and_json_export() {
             || outcome.late_accepted > 0
             || params.unlock != Params::default().unlock;
         let has_lapsed = has_event(&trace, |kind| kind == EventKind::LocalLeaseExpired);
-        let writes_on_old_primary = trace.events.iter().any(|split| {
-split.kind.client_on_old_primary().is_some_and(|client| trace.events.iter().any(|event| event.at >= split.at && matches!(event.kind, EventKind::WriteAccepted { write, .. } if write.client == client)))
-});
+        let writes_on_old_primary = has_write_after_split(&trace.events);
         let is_exposed =
             outcome.is_unsafe() || has_lost_lock || has_lapsed || writes_on_old_primary;
         claim("luck", is_exposed && !outcome.is_protected || trace.setup.profile().is_pooled());
@@ -437,10 +447,20 @@ fn verdict_explains_why_fencing_accepted_late_write() {
 }
 
 #[test]
-fn lock_from_the_old_primary_is_neither_lost_nor_late() {
-    let run = run_query("service=redis&scenario=custom&starts=0,3&faults=split:B:2").analyzed();
-    let (verdict, log) = (verdict_of(&run).to_string(), log_text(&run));
-    assert!(verdict.contains("B holds the lock only on the old primary"), "{verdict}");
-    assert!(!verdict.contains("no holder is affected"), "{verdict}");
-    assert!(log.contains("from the old primary") && !log.contains("already lost"), "{log}");
+fn lock_is_held_on_the_old_primary_only_while_that_has_it() {
+    for service in ["redis", "postgres"] {
+        for (faults, at_grant, at_write) in [
+            ("split:B:2", true, true),
+            ("split:B:2:1.2", true, false),
+            ("split:B:2,crash:B:3.2", true, false),
+            ("split:B:2:1.3,pause:B:3.03:2", false, false),
+        ] {
+            let query = format!("service={service}&scenario=custom&starts=0,3&faults={faults}");
+            let run = run_query(&query).analyzed();
+            let (verdict, log) = (verdict_of(&run).to_string(), log_text(&run));
+            assert_eq!(log.contains("from the old primary"), at_grant, "{query}: {log}");
+            assert_eq!(verdict.contains("only on the old primary"), at_write, "{query}: {verdict}");
+            assert!(!(at_grant && verdict.contains("no holder is affected")), "{query}: {verdict}");
+        }
+    }
 }
