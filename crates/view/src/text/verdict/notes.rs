@@ -20,18 +20,16 @@ use crate::text::settings::describe_setting;
 
 impl VerdictWriter<'_> {
     pub(super) fn note(&self, note: &Note) -> String {
-        let is_job = self.run.workload().is_scheduled();
+        let (is_job, write) = (self.run.workload().is_scheduled(), self.write_noun());
         sentence(&match note {
             Note::Causes(causes) => {
                 let heading = if causes.len() == 1 { "another cause" } else { "other causes" };
                 format!("{heading}: {}", self.causes(causes))
             }
-            Note::MaskedFaults(faults) => {
-                format!(
-                    "without the other causes, a fault that this run never reaches would still break it: {}",
-                    self.causes(faults)
-                )
-            }
+            Note::MaskedFaults(faults) => format!(
+                "without the other causes, a fault that this run never reaches would still break it: {}",
+                self.causes(faults)
+            ),
             Note::Violation(headline, causes) if causes.is_empty() => self.headline(headline),
             Note::Violation(headline, causes) => {
                 format!("{}, because {}", self.headline(headline), self.causes(causes))
@@ -80,12 +78,10 @@ impl VerdictWriter<'_> {
             Note::LuckyTiming if is_job => "this time, no email arrives twice".into(),
             Note::LuckyTiming => "this time, no writes collide".into(),
             Note::UnguardedWrite(client) => format!(
-                "{client}’s {} arrives late, when {client} can no longer rely on the lock, but happens to collide with no other",
-                self.write_noun()
+                "{client}’s {write} arrives late, when {client} can no longer rely on the lock, but happens to collide with no other"
             ),
             Note::OldPrimaryWrite(client) => format!(
-                "after the failover, {client} holds the lock only on the old primary, but its {} happens to collide with no other",
-                self.write_noun()
+                "after the failover, {client} holds the lock only on the old primary, but its {write} happens to collide with no other"
             ),
             Note::SparedWaiter { writer, lateness, waiter, victim } => format!(
                 "{writer} writes without the lock, {} after losing it. {victim}’s write would be lost if {waiter} had kept trying",
