@@ -34,8 +34,8 @@ pub fn json() -> String {
 /// for each library, and the [`EXTREME_QUERIES`].
 fn runs() -> impl Iterator<Item = Resolved> {
     let services = WorkloadKind::ALL.iter().flat_map(|&workload| {
-        let scenarios = Scenario::for_workload(workload).iter().cycle();
-        ServiceKind::ALL.iter().zip(scenarios).map(move |(&service, &scenario)| Params {
+        let scenarios = Scenario::for_workload(workload).into_iter().cycle();
+        ServiceKind::ALL.iter().zip(scenarios).map(move |(&service, scenario)| Params {
             service,
             workload,
             scenario,

@@ -90,7 +90,21 @@ impl Assumption {
                 Some(Assumption::IgnoresExpiry)
             }
             Scenario::Overrun if !setup.has_renewals() => Some(Assumption::NoRenewal),
-            _ => None,
+            Scenario::Normal
+            | Scenario::Pause
+            | Scenario::CheckPause
+            | Scenario::Overrun
+            | Scenario::Delay
+            | Scenario::Crash
+            | Scenario::Partition
+            | Scenario::ClockJump
+            | Scenario::Failover
+            | Scenario::Outage
+            | Scenario::Hang
+            | Scenario::Stop
+            | Scenario::Revoke
+            | Scenario::SchedulerSkew
+            | Scenario::Custom => None,
         }
     }
 

@@ -14,7 +14,7 @@ pub fn cells() -> impl Iterator<Item = (ServiceKind, Scenario)> {
 
 /// Returns the scenarios that form the table's rows for a workload.
 pub fn rows(workload: WorkloadKind) -> impl Iterator<Item = Scenario> {
-    Scenario::for_workload(workload).iter().copied()
+    Scenario::for_workload(workload).into_iter()
 }
 
 /// Returns the best supported storage check. In order of preference: an idempotency key (for

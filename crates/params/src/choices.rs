@@ -1,8 +1,6 @@
 //! Enums for URL parameters that have no direct counterpart in the model. They are translated into
 //! other settings when the [`Setup`](locksim_model::Setup) is built.
 
-use locksim_model::WorkloadKind;
-
 use crate::keyword_enum;
 
 keyword_enum! {
@@ -176,19 +174,5 @@ keyword_enum! {
         Keepalive = "keepalive",
         /// Whether a waiter uses the worst-case backoff.
         WorstBackoff = "worst-backoff",
-    }
-}
-
-impl Scenario {
-    /// Returns the scenarios that the UI offers for a workload, in menu order.
-    pub fn for_workload(workload: WorkloadKind) -> &'static [Scenario] {
-        use Scenario::*;
-        match workload {
-            WorkloadKind::Update => {
-                &[Normal, Pause, CheckPause, Overrun, Delay, Crash, Partition, ClockJump, Failover]
-            }
-            WorkloadKind::Cron => &[Normal, SchedulerSkew, Crash, Hang],
-            WorkloadKind::Leader => &[Outage, Crash, Stop, Hang, Revoke, CheckPause],
-        }
     }
 }

@@ -266,29 +266,6 @@ impl Params {
         self.lock_service().profile()
     }
 
-    /// Returns how client A differs from the other clients in this scenario.
-    pub(crate) fn client_a_behavior(&self) -> ClientABehavior {
-        match self.scenario {
-            Scenario::CheckPause => ClientABehavior::ChecksLease,
-            Scenario::Overrun => ClientABehavior::LongWork,
-            // A single short update would finish before the partition had any effect.
-            Scenario::Partition if !self.workload.repeats() => ClientABehavior::LongWorkWithRenewal,
-            Scenario::Custom => self.client_a,
-            Scenario::Normal
-            | Scenario::Pause
-            | Scenario::Delay
-            | Scenario::Crash
-            | Scenario::Partition
-            | Scenario::ClockJump
-            | Scenario::Failover
-            | Scenario::Outage
-            | Scenario::Hang
-            | Scenario::Stop
-            | Scenario::Revoke
-            | Scenario::SchedulerSkew => ClientABehavior::Normal,
-        }
-    }
-
     /// Returns whether and when holders renew their lease, with [`RenewalChoice::Auto`] replaced by
     /// a concrete choice. Client A may differ; see [`ClientABehavior`].
     pub fn renewal(&self) -> RenewalChoice {
@@ -303,8 +280,7 @@ impl Params {
         }
         match self.renew {
             RenewalChoice::Auto if !self.profile().library_renews => RenewalChoice::Off,
-            RenewalChoice::Auto if self.scenario == Scenario::Delay => RenewalChoice::DuringWork,
-            RenewalChoice::Auto => RenewalChoice::On,
+            RenewalChoice::Auto => self.scenario.spec().default_renewal,
             RenewalChoice::On | RenewalChoice::Off | RenewalChoice::DuringWork => self.renew,
         }
     }
@@ -321,6 +297,6 @@ impl Params {
     /// has not reached the replica by then.
     fn replica_lag(&self) -> Duration {
         let min_lag = self.latency + self.jitter + Duration::from_millis(1);
-        if self.scenario == Scenario::Failover { self.lag.max(min_lag) } else { self.lag }
+        if self.scenario.spec().outruns_replica { self.lag.max(min_lag) } else { self.lag }
     }
 }

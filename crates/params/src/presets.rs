@@ -1,7 +1,7 @@
 //! Preset values for each service, workload, scenario and library. They are applied when the user
 //! selects one, and removed when the user switches to another.
 
-use locksim_model::{Duration, ServiceKind, WorkloadKind};
+use locksim_model::{ServiceKind, WorkloadKind};
 
 use super::choices::Scenario;
 use super::params::Params;
@@ -95,26 +95,10 @@ impl Preset {
     /// Returns the preset's parameters, without any user overrides.
     fn params(self) -> Params {
         let Preset { library, service, workload, scenario } = self;
-        if let Some(library) = library {
-            return Params { workload, scenario, ..library.default_params() };
-        }
-        Params { service, workload, scenario, ..self.timing_params() }
-    }
-
-    fn timing_params(self) -> Params {
-        const OVERRIDES: [(WorkloadKind, Scenario, &str); 4] = [
-            (WorkloadKind::Cron, Scenario::SchedulerSkew, "pause=2&lease=30"),
-            (WorkloadKind::Cron, Scenario::Crash, "every=10m&lease=24h"),
-            (WorkloadKind::Cron, Scenario::Hang, "renew=on&lease=30"),
-            (WorkloadKind::Leader, Scenario::Outage, "lease=15&deadline=2"),
-        ];
-        let defaults = service_defaults(self.service);
-        if self.scenario == Scenario::Outage && defaults.profile().is_timed_by_waiters() {
-            // client-go's default deadline already demonstrates this scenario.
-            return Params { pause: Duration::from_secs(14), ..defaults };
-        }
-        let found = OVERRIDES.iter().find(|it| (it.0, it.1) == (self.workload, self.scenario));
-        found.map_or(defaults, |(.., query)| Query::parse_unresolved(query).0.params)
+        let defaults = library.map_or_else(|| service_defaults(service), LibraryId::default_params);
+        let preset =
+            scenario.menu_entry(workload).map_or(defaults, |entry| (entry.preset)(defaults));
+        Params { service, workload, scenario, ..preset }
     }
 }
 
@@ -181,7 +165,7 @@ fn with_values(
 /// Returns `None` if there is no next scenario.
 pub fn next_scenario(params: &Params) -> Option<Params> {
     let scenarios_of = |&workload: &WorkloadKind| {
-        Scenario::for_workload(workload).iter().map(move |&it| (workload, it))
+        Scenario::for_workload(workload).into_iter().map(move |scenario| (workload, scenario))
     };
     let all = WorkloadKind::ALL.iter().flat_map(scenarios_of);
     let (workload, scenario) =

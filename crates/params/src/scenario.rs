@@ -1,13 +1,17 @@
-//! Converts URL parameters into a [`Setup`]. This is the only place where a scenario is turned into
-//! faults.
+//! Converts URL parameters into a [`Setup`].
+//!
+//! A scenario is a row of [`table`], which supplies faults and defaults.
+
+mod table;
 
 use locksim_model::protocol::{ClientRules, Protocol, Transport};
-use locksim_model::service::{FailoverMode, ServiceProfile};
 use locksim_model::{
-    AbortPolicy, Anchor, Backoff, ClientId, ClientSetup, Clients, Duration, Extent, Fault,
-    FaultKind, FaultList, JobTrigger, ReleasePolicy, RenewalPolicy, Route, ServerId, Setup, Start,
-    StorageCheck, StorageCheckKind, Target, Time, Workload, WorkloadKind,
+    AbortPolicy, Backoff, ClientId, ClientSetup, Clients, Duration, FaultList, JobTrigger,
+    ReleasePolicy, RenewalPolicy, Setup, StorageCheck, StorageCheckKind, Time, Workload,
+    WorkloadKind,
 };
+use table::MenuEntry;
+pub use table::PauseMeaning;
 
 use super::choices::{
     ClientABehavior, ClockAdjustment, RenewalChoice, RestartMode, Scenario, SequencerCheck,
@@ -15,37 +19,28 @@ use super::choices::{
 };
 use super::params::Params;
 use super::ranges;
+use super::schema::Key;
 use super::start_times::StartTimes;
-
-/// How long after client A starts its work the scenario's fault begins. For short work, the fault
-/// begins halfway through instead.
-const WORK_FAULT_OFFSET: Duration = Duration::from_millis(250);
-
-/// The time that a Redlock server takes to restart, not counting the wait that `restart=delayed`
-/// adds.
-const MIN_RESTART_TIME: Duration = Duration::from_millis(100);
-
-/// How long after the start of a leader's term the scenario's fault begins.
-const TERM_FAULT_OFFSET: Duration = Duration::from_secs(2);
+use crate::Keyword as _;
 
 /// The minimum duration of a leader's work, which prevents an infinite loop of writes in zero time.
 const MIN_LEADER_WORK: Duration = Duration::from_millis(100);
 
-/// What the URL parameter `pause` measures, which depends on the scenario.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum PauseMeaning {
-    /// The duration of client A's process pause.
-    Pause,
-    /// The duration of client A's work.
-    Work,
-    /// The delay of A's write.
-    Delay,
-    /// The duration of the network partition between client A and the lock service.
-    Partition,
-    /// The duration of the lock service's outage.
-    Outage,
-    /// The scheduler skew between A and B.
-    Skew,
+impl Scenario {
+    /// Returns the scenarios that the UI offers for a workload, in menu order.
+    pub fn for_workload(workload: WorkloadKind) -> Vec<Scenario> {
+        let at = |position: usize| {
+            Scenario::ALL.iter().copied().find(|scenario| {
+                scenario.menu_entry(workload).is_some_and(|entry| entry.position == position)
+            })
+        };
+        (0..).map_while(at).collect()
+    }
+
+    /// Returns the scenario's entry in the menu of `workload`, if that offers it.
+    pub(crate) fn menu_entry(self, workload: WorkloadKind) -> Option<&'static MenuEntry> {
+        self.spec().menus.iter().find(|entry| entry.workload == workload)
+    }
 }
 
 impl Params {
@@ -62,8 +57,8 @@ impl Params {
     fn start_time(&self, client: ClientId) -> Time {
         // Unlike cron, a fixed rate or delay counts from each instance's own start.
         let has_own_phase = self.workload.is_scheduled() && self.schedule != JobTrigger::Cron;
-        match self.scenario {
-            Scenario::SchedulerSkew if client == ClientId::B => {
+        match self.pause_meaning() {
+            Some(PauseMeaning::Skew) if client == ClientId::B => {
                 (self.starts.get(ClientId::A) + self.pause).min(Time::ZERO + *ranges::START.end())
             }
             _ if has_own_phase
@@ -88,27 +83,21 @@ impl Params {
 
     /// Returns what the URL parameter `pause` measures, or `None` if the scenario does not use it.
     pub fn pause_meaning(&self) -> Option<PauseMeaning> {
-        match self.scenario {
-            Scenario::Pause | Scenario::CheckPause => Some(PauseMeaning::Pause),
-            Scenario::Overrun => Some(PauseMeaning::Work),
-            Scenario::Delay => Some(PauseMeaning::Delay),
-            Scenario::Partition => Some(PauseMeaning::Partition),
-            Scenario::Outage => Some(PauseMeaning::Outage),
-            Scenario::SchedulerSkew => Some(PauseMeaning::Skew),
-            Scenario::Custom => match self.client_a {
-                ClientABehavior::LongWork | ClientABehavior::LongWorkWithRenewal => {
-                    Some(PauseMeaning::Work)
-                }
-                ClientABehavior::Normal | ClientABehavior::ChecksLease => None,
-            },
-            Scenario::Normal
-            | Scenario::Crash
-            | Scenario::ClockJump
-            | Scenario::Failover
-            | Scenario::Hang
-            | Scenario::Stop
-            | Scenario::Revoke => None,
-        }
+        let works_long = matches!(
+            self.client_a_behavior(),
+            ClientABehavior::LongWork | ClientABehavior::LongWorkWithRenewal
+        );
+        self.scenario.spec().pause.or(works_long.then_some(PauseMeaning::Work))
+    }
+
+    /// Returns how client A differs from the other clients in this scenario.
+    pub(crate) fn client_a_behavior(&self) -> ClientABehavior {
+        (self.scenario.spec().client_a)(self)
+    }
+
+    /// Returns whether `key` takes effect through the faults of the scenario.
+    pub(crate) fn scenario_uses(&self, key: &Key) -> bool {
+        (self.scenario.spec().keys)(self).contains(&key)
     }
 
     /// Builds the setup. The parameters must already be validated.
@@ -149,7 +138,7 @@ impl Params {
         self.configure_library(&mut setup);
         // The restart delay and the faults depend on the lease, which the library may have set.
         setup.restart_delay = self.restart_delay(&setup);
-        let faults = self.scenario_faults(&setup);
+        let faults = (self.scenario.spec().faults)(&self, &setup);
         setup.with_faults(faults.filter_map(|_, it| Some(setup.with_restart_delay(it))))
     }
 
@@ -219,77 +208,4 @@ impl Params {
         (params.scenario, params.outage_mode) = (Scenario::Custom, Params::default().outage_mode);
         params
     }
-
-    fn scenario_faults(&self, setup: &Setup) -> FaultList {
-        use FaultKind::{
-            ClockJump, Delay, Failover as FailsOver, Hang, Partition, Restart, Revoke, Shutdown,
-        };
-        let (profile, a) = (setup.profile(), ClientId::A);
-        let offset = match self.workload {
-            WorkloadKind::Update | WorkloadKind::Cron => {
-                WORK_FAULT_OFFSET.min(setup.clients[a].work / 2)
-            }
-            // By default, client-go renews at exactly `TERM_FAULT_OFFSET`, so start the fault after
-            // that renewal.
-            WorkloadKind::Leader if profile.is_timed_by_waiters() => {
-                TERM_FAULT_OFFSET + WORK_FAULT_OFFSET
-            }
-            WorkloadKind::Leader => TERM_FAULT_OFFSET,
-        };
-        let single = |fault: Fault, start| [fault.with_start(start)].into();
-        let during_work =
-            |fault| single(fault, Start::After { client: a, anchor: Anchor::Work, offset });
-        let permanent = |kind| during_work(Fault::new(kind, Target::Client(a), Extent::Forever));
-        let (duration, extent) = (self.pause, Extent::For(self.pause));
-        let step = Extent::By(profile.beyond_lease());
-        match self.scenario {
-            Scenario::Normal | Scenario::Overrun | Scenario::SchedulerSkew => FaultList::default(),
-            Scenario::Pause => match self.pause_at {
-                Some(start) => single(Fault::pause(a, duration), start),
-                None => during_work(Fault::pause(a, duration)),
-            },
-            Scenario::CheckPause => {
-                single(Fault::pause(a, duration), Start::at_anchor(a, Anchor::Checked))
-            }
-            Scenario::Delay => {
-                let delay = Fault::new(Delay, Target::Message(a, Route::ToStorage), extent);
-                single(delay, Start::at_anchor(a, Anchor::Write))
-            }
-            Scenario::Crash => during_work(Fault::crash(a)),
-            Scenario::Partition => {
-                during_work(Fault::new(Partition, Target::Connection(a, None), extent))
-            }
-            Scenario::Outage => during_work(self.outage_mode.to_fault(duration)),
-            Scenario::Hang => permanent(Hang),
-            Scenario::Stop => permanent(Shutdown),
-            Scenario::Revoke => permanent(Revoke),
-            Scenario::ClockJump if profile.uses_client_clocks() => {
-                [Fault::new(ClockJump, Target::Client(ClientId::B), step)].into()
-            }
-            Scenario::ClockJump => {
-                bare_majority_faults(&profile, |last| Fault::new(ClockJump, last, step))
-            }
-            Scenario::Failover => bare_majority_faults(&profile, |last| match profile.failover {
-                FailoverMode::Election | FailoverMode::Promotion => {
-                    Fault::new(FailsOver, Target::Service, Extent::Instant)
-                }
-                FailoverMode::Restart => Fault::new(Restart, last, Extent::For(MIN_RESTART_TIME)),
-            }),
-            Scenario::Custom => self.faults,
-        }
-    }
-}
-
-/// Returns faults that partition client A from all but a bare majority of the servers. Once A
-/// acquires the lock, `fault` is applied to the last server of that majority.
-fn bare_majority_faults(profile: &ServiceProfile, fault: impl Fn(Target) -> Fault) -> FaultList {
-    let (a, majority) = (ClientId::A, profile.majority());
-    let partition = |server| {
-        Fault::new(FaultKind::Partition, Target::Connection(a, Some(server)), Extent::Forever)
-    };
-    let partitions = ServerId::first(profile.servers).skip(majority.into()).map(partition);
-    let last = Target::Server(ServerId::first(majority).last().unwrap_or(ServerId::FIRST));
-    // The list cannot overflow, because its capacity exceeds the maximum number of servers.
-    FaultList::of(partitions.chain([fault(last).with_start(Start::at_anchor(a, Anchor::Acquired))]))
-        .unwrap_or_default()
 }

@@ -7,10 +7,9 @@ use std::ops::RangeInclusive;
 
 use locksim_model::fault::Ppm;
 use locksim_model::protocol::{ReleaseMode, RenewMode};
-use locksim_model::service::{FailoverMode, LeaseClock};
+use locksim_model::service::LeaseClock;
 use locksim_model::{
-    Duration, FaultKind, JobTrigger, OutageMode, ReleaseTiming, ServiceKind, StorageCheckKind,
-    WorkloadKind,
+    Duration, JobTrigger, OutageMode, ReleaseTiming, ServiceKind, StorageCheckKind, WorkloadKind,
 };
 use value::{AUTO, Value, ValueKind};
 
@@ -180,10 +179,10 @@ keys! {
         |params| params.pause_meaning().is_some(), params.pause, Value::Duration, Value::duration;
     PAUSE_AT "pause-at" as "The pause starts": ValueKind::FaultStart,
         "When client A pauses in the `pause` scenario, written like the start of a fault. With `auto`, it pauses shortly after it starts its work.",
-        |params| params.scenario == Scenario::Pause, params.pause_at, Value::FaultStart, Value::fault_start;
+        |params| params.scenario_uses(&PAUSE_AT), params.pause_at, Value::FaultStart, Value::fault_start;
     OUTAGE_MODE "outage-mode" as "During the outage": ValueKind::Choice(OutageMode::KEYWORDS),
         "How the service fails in the `outage` scenario: requests hang until the client times out, requests are refused immediately, or the servers restart and lose any state that they had not persisted.",
-        |params| params.scenario == Scenario::Outage, params.outage_mode, to_keyword_value(OutageMode::keyword), from_keyword_value(OutageMode::from_keyword);
+        |params| params.scenario_uses(&OUTAGE_MODE), params.outage_mode, to_keyword_value(OutageMode::keyword), from_keyword_value(OutageMode::from_keyword);
     RENEW "renew" as "Holder renews its lease": ValueKind::Choice(RenewalChoice::KEYWORDS),
         "Whether clients renew their lease while they work. `auto` follows the service’s standard client library. With `work`, a client stops renewing when it sends its write. In the `delay` scenario, `auto` does the same.",
         |params| releases_after_write(params) && params.profile().expires(), params.renew, to_keyword_value(RenewalChoice::keyword), from_keyword_value(RenewalChoice::from_keyword);
@@ -214,7 +213,7 @@ keys! {
     UNLOCK "unlock" as "Clients release the lock": ValueKind::Choice(ReleaseTiming::KEYWORDS), "Whether a client releases the lock after its write is confirmed, or as soon as it has sent the write. The latter is what happens inside a transaction.",
         |params| releases_after_write(params) && params.storage != StorageCheckKind::Transaction, params.unlock, to_keyword_value(ReleaseTiming::keyword), from_keyword_value(ReleaseTiming::from_keyword);
     SHUTDOWN "shutdown" as "On shutdown": ValueKind::Choice(ShutdownMode::KEYWORDS), "Whether a client releases its lock when it is shut down. `auto` follows the service’s standard client library.",
-        |params| has_shutdown(params) || params.profile().is_timed_by_waiters(), params.shutdown, to_keyword_value(ShutdownMode::keyword), from_keyword_value(ShutdownMode::from_keyword);
+        |params| params.scenario_uses(&SHUTDOWN) || params.profile().is_timed_by_waiters(), params.shutdown, to_keyword_value(ShutdownMode::keyword), from_keyword_value(ShutdownMode::from_keyword);
     CLIENTS "clients" as "Clients": ValueKind::Integer(CLIENT_COUNTS), "The number of clients that contend for the lock.",
         always_relevant, params.clients, u8_to_value, value_to_u8;
     LATENCY "latency" as "Latency": ValueKind::Millis(ranges::LATENCY), "The one-way message latency, in milliseconds.",
@@ -224,10 +223,10 @@ keys! {
     SEED "seed" as "Random seed": ValueKind::Integer(0..=u32::MAX), "The random seed for jitter, retry delays and lock values.",
         |params| params.profile().is_random || !params.jitter.is_zero(), params.seed, Value::Number, Value::number;
     FAULTS "faults" as "Faults": ValueKind::Faults, "The faults in the `custom` scenario.",
-        |params| params.scenario == Scenario::Custom, params.faults, Value::Faults, Value::faults;
+        |params| params.scenario_uses(&FAULTS), params.faults, Value::Faults, Value::faults;
     CLIENT_A "client-a" as "Client A’s behavior": ValueKind::Choice(ClientABehavior::KEYWORDS),
         "How client A behaves in the `custom` scenario. With `same`, it behaves like the other clients. With `checks`, it checks its lease before writing. With `works`, its work takes as long as `pause`. With `renews`, it works that long and also renews its lease.",
-        |params| params.scenario == Scenario::Custom, params.client_a, to_keyword_value(ClientABehavior::keyword), from_keyword_value(ClientABehavior::from_keyword);
+        |params| params.scenario_uses(&CLIENT_A), params.client_a, to_keyword_value(ClientABehavior::keyword), from_keyword_value(ClientABehavior::from_keyword);
     STARTS "starts" as "Clients request the lock": ValueKind::Starts, "When each client first requests the lock, in seconds.",
         always_relevant, params.starts, Value::Starts, Value::starts;
     TICK "tick" as "ZooKeeper’s tick": ValueKind::Seconds(ranges::TICK), "ZooKeeper’s `tickTime`, in seconds.",
@@ -268,7 +267,7 @@ keys! {
         |params| params.has_option(ServiceOption::Recheck), params.recheck, Value::Switch, Value::switch;
     LAG "lag" as "The replica lags by": ValueKind::Millis(ranges::LAG),
         "The replication lag of Redis or of ShedLock’s database, in milliseconds. In the `failover` scenario, the replica has not yet received A’s lock. `storage=transaction` assumes no lag.",
-        |params| params.has_option(ServiceOption::Lag) && has_failover(params) && params.storage != StorageCheckKind::Transaction,
+        |params| params.has_option(ServiceOption::Lag) && params.scenario_uses(&LAG) && params.storage != StorageCheckKind::Transaction,
         params.lag, Value::Duration, Value::duration;
     CLOCK "clock" as "Clocks are adjusted": ValueKind::Choice(ClockAdjustment::KEYWORDS), "Whether an incorrect clock is stepped (immediately) or slewed (gradually).",
         can_adjust_clocks, params.clock, to_keyword_value(ClockAdjustment::keyword), from_keyword_value(ClockAdjustment::from_keyword);
@@ -280,7 +279,7 @@ keys! {
         |params| params.has_option(ServiceOption::Sequencer) && params.storage == StorageCheckKind::Fencing,
         params.sequencer, to_keyword_value(SequencerCheck::keyword), from_keyword_value(SequencerCheck::from_keyword);
     RESTART "restart" as "A server that lost its data rejoins": ValueKind::Choice(RestartMode::KEYWORDS), "Whether a server that has lost its lock keys rejoins immediately, or only after every lease has expired.",
-        |params| params.has_option(ServiceOption::Restart) && has_restart(params),
+        |params| params.has_option(ServiceOption::Restart) && params.scenario_uses(&RESTART),
         params.restart, to_keyword_value(RestartMode::keyword), from_keyword_value(RestartMode::from_keyword);
     TIME "t": ValueKind::Seconds(Duration::ZERO..=MAX_CURSOR_TIME), "The point in the run that is shown, in seconds.",
         always_relevant, view.time, Value::Duration, Value::duration;
@@ -326,43 +325,10 @@ fn releases_after_write(params: &Params) -> bool {
     params.workload != WorkloadKind::Leader
 }
 
-/// Returns whether any client is shut down during the run.
-fn has_shutdown(params: &Params) -> bool {
-    let is_listed = params.faults.iter().any(|fault| fault.kind == FaultKind::Shutdown);
-    params.scenario == Scenario::Stop || params.scenario == Scenario::Custom && is_listed
-}
-
 /// Returns whether a clock can be adjusted in this run, either by its own faults or by a fault that
 /// a search adds.
 fn can_adjust_clocks(params: &Params) -> bool {
-    params.profile().lease_clock == LeaseClock::Wall
-        || matches!(params.scenario, Scenario::ClockJump | Scenario::Custom)
-}
-
-/// Returns whether the run can include a failover to a replica.
-fn has_failover(params: &Params) -> bool {
-    matches!(params.scenario, Scenario::Failover | Scenario::Custom)
-}
-
-/// Returns whether a server can restart without its data in this run.
-fn has_restart(params: &Params) -> bool {
-    match params.scenario {
-        Scenario::Failover => params.profile().failover == FailoverMode::Restart,
-        Scenario::Outage => params.outage_mode == OutageMode::LoseState,
-        Scenario::Custom => true,
-        Scenario::Normal
-        | Scenario::Pause
-        | Scenario::CheckPause
-        | Scenario::Overrun
-        | Scenario::Delay
-        | Scenario::Crash
-        | Scenario::Partition
-        | Scenario::ClockJump
-        | Scenario::Hang
-        | Scenario::Stop
-        | Scenario::Revoke
-        | Scenario::SchedulerSkew => false,
-    }
+    params.profile().lease_clock == LeaseClock::Wall || params.scenario_uses(&CLOCK)
 }
 
 fn to_keyword_value<T>(to_keyword: fn(T) -> &'static str) -> impl Fn(T) -> Value {

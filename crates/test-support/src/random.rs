@@ -205,7 +205,7 @@ prop_compose! {
     pub fn update_setups()(
         numbers in random_numbers(),
         service in one_of(ServiceKind::ALL),
-        scenario in proptest::sample::select([Scenario::for_workload(WorkloadKind::Update), &[Scenario::Custom]].concat()),
+        scenario in proptest::sample::select([Scenario::for_workload(WorkloadKind::Update), vec![Scenario::Custom]].concat()),
         storage in one_of(supported_storage_checks(WorkloadKind::Update)),
         faults in fault_lists(),
     ) -> Params {

@@ -82,7 +82,7 @@ fn random_runs_for_browser_tests_are_valid_and_cover_every_service_scenario_and_
         for &service in ServiceKind::ALL {
             assert!(matching().any(|run| run.service == service), "{workload:?} {service:?}");
         }
-        for &scenario in Scenario::for_workload(workload) {
+        for scenario in Scenario::for_workload(workload) {
             assert!(matching().any(|run| run.scenario == scenario), "{workload:?} {scenario:?}");
         }
     }

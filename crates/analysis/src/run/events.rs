@@ -3,7 +3,7 @@
 use locksim_model::event::{Attempt, LockEndReason, Node, SkipReason};
 use locksim_model::trace::{Span, SpanKind};
 use locksim_model::{ClientId, Event, EventKind, Interval, RunEndReason, Time, Trace};
-use locksim_params::Scenario;
+use locksim_params::PauseMeaning;
 
 use super::NEVER;
 use super::types::{
@@ -238,12 +238,12 @@ pub fn service_faults(trace: &Trace) -> Vec<ServiceFault> {
     service_faults
 }
 
-/// Returns the time at which the diagram's timeline ends.
-pub fn display_end(trace: &Trace, scenario: Scenario) -> Time {
+/// Returns the time at which the diagram's timeline ends. `pause` is what the scenario's duration measures.
+pub fn display_end(trace: &Trace, pause: Option<PauseMeaning>) -> Time {
     let is_relevant = |event: &&Event| extends_timeline(&event.kind);
     let last = trace.events.iter().rfind(is_relevant).map_or(Time::ZERO, |event| event.at);
     // In the partition scenario, the timeline extends until the partition heals.
-    let shows_partition = scenario == Scenario::Partition;
+    let shows_partition = pause == Some(PauseMeaning::Partition);
     let heal_times = trace.events.iter().filter_map(|event| match event.kind {
         EventKind::Partitioned { server: None, duration: Some(duration) } if shows_partition => {
             Some(event.at + duration)

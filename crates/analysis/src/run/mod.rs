@@ -98,7 +98,7 @@ impl Run {
         let work_overlaps = work_overlaps(&trace);
         let mut run = Run {
             is_client_view: false,
-            end: events::display_end(&trace, resolved.params().scenario),
+            end: events::display_end(&trace, resolved.params().pause_meaning()),
             resolved: *resolved,
             first_attempts,
             later_attempts,

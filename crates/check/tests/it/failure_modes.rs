@@ -123,8 +123,9 @@ fn fix_for_early_unlock_changes_no_other_setting() {
 fn job_and_leader_scenarios_terminate_and_violations_have_fixes() {
     for &service in ServiceKind::ALL {
         let first = with_service_defaults(&Params::default(), service);
-        let scenarios =
-            |workload| Scenario::for_workload(workload).iter().map(move |&it| (workload, it));
+        let scenarios = |workload| {
+            Scenario::for_workload(workload).into_iter().map(move |scenario| (workload, scenario))
+        };
         for (workload, scenario) in
             [WorkloadKind::Cron, WorkloadKind::Leader].into_iter().flat_map(scenarios)
         {

@@ -138,7 +138,7 @@ fn short_pause_is_safe_with_or_without_fencing() {
 fn clients_acquire_and_write_with_tokens_33_and_34() {
     assert_eq!((TOKEN_A.to_string(), token_b().to_string()), ("33".into(), "34".into()));
     for base in services_and_policies().filter(|it| it.resolve().setup().profile().has_tokens) {
-        for &scenario in Scenario::for_workload(base.workload) {
+        for scenario in Scenario::for_workload(base.workload) {
             let trace = run(Params { scenario, ..base });
             assert_eq!(first_acquisition(&trace, A).1, Some(TOKEN_A), "{scenario:?} {base:?}");
             assert_eq!(first_acquisition(&trace, B).1, Some(token_b()), "{scenario:?} {base:?}");

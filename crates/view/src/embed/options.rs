@@ -2,8 +2,8 @@
 
 use locksim_params::schema::name;
 use locksim_params::{
-    Controls, EXTRA_CONTROLS, Key, Params, Query, Quiz, QuizSubject, Resolved, ResolvedQuery,
-    Scenario, ThemeChoice, ViewOptions, control_names, schema,
+    Controls, EXTRA_CONTROLS, Key, Params, PauseMeaning, Query, Quiz, QuizSubject, Resolved,
+    ResolvedQuery, ThemeChoice, ViewOptions, control_names, schema,
 };
 
 use super::controls::fits_fencing_switch;
@@ -98,9 +98,7 @@ fn control_name(key: &'static Key, run: &Resolved) -> &'static str {
     match key.name {
         name::STORAGE if fits_fencing_switch(run) => "the Fencing switch",
         name::STORAGE => "the storage check",
-        name::PAUSE if matches!(run.params().scenario, Scenario::Pause | Scenario::CheckPause) => {
-            "the pause"
-        }
+        name::PAUSE if run.params().pause_meaning() == Some(PauseMeaning::Pause) => "the pause",
         name::PAUSE => "the duration",
         name::LEASE => "the lease",
         name::SERVICE => "the service",

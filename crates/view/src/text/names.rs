@@ -151,10 +151,9 @@ pub fn server_name(server: ServerId, setup: &Setup) -> String {
 /// Describes the default renewal behavior. Returns an empty string if renewal is set explicitly.
 pub fn renewal_description(run: &Resolved) -> &'static str {
     let params = run.params();
-    let library_renews = run.setup().profile().library_renews;
-    match (params.renew, params.scenario) {
+    match (params.renew, params.renewal()) {
         (RenewalChoice::On | RenewalChoice::Off | RenewalChoice::DuringWork, _) => "",
-        (RenewalChoice::Auto, Scenario::Delay) if library_renews => {
+        (RenewalChoice::Auto, RenewalChoice::DuringWork) => {
             "In this scenario, renewals stop when the write is sent. Renewing until the write is acknowledged would keep the lock."
         }
         (RenewalChoice::Auto, _) => service_text(params.service).renewal,

@@ -16,7 +16,7 @@ pub struct Column {
 pub fn menu_columns() -> Vec<Column> {
     let mut columns = Vec::new();
     for &workload in WorkloadKind::ALL {
-        for &scenario in Scenario::for_workload(workload) {
+        for scenario in Scenario::for_workload(workload) {
             for storage in [StorageCheckKind::Unchecked, StorageCheckKind::Fencing] {
                 let choose = |&service: &ServiceKind| {
                     let mut tracker = ChoiceTracker::default();

@@ -55,7 +55,7 @@ fn summary_mentions_every_changed_setting_that_user_did_not_enter() {
                 1 => tracker.apply(&params, UserChoice::Workload(*which.get(WorkloadKind::ALL))),
                 2 => tracker.apply(
                     &params,
-                    UserChoice::Scenario(*which.get(Scenario::for_workload(params.workload))),
+                    UserChoice::Scenario(*which.get(&Scenario::for_workload(params.workload))),
                 ),
                 _ => {
                     let (key, input) = *which.get(&USER_VALUES);
