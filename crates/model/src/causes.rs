@@ -1,9 +1,11 @@
-//! The causes in a trace: which fault did what, and what became of leases, messages and writes.
+//! The causes in a trace: which fault did what, what each client did or waited for, and what became
+//! of leases, messages and writes.
 //!
 //! An `event` is always an index into [`Trace::events`](crate::Trace::events).
 
 use std::ops::Index;
 
+use crate::activity::{Activity, Blocker};
 use crate::fact::{AbandonReason, Lease, MessageFate, MessageHeader, MessageTopic};
 use crate::fault::{Fault, FaultKind, OutageMode};
 use crate::node::{Attempt, ClientId};
@@ -28,6 +30,10 @@ pub struct Causes {
     pub abandoned_renewals: Vec<AbandonedRenewal>,
     /// The first denied renewal of each attempt whose library retries it.
     pub ignored_denials: Vec<IgnoredDenial>,
+    /// The last denied request of each attempt that has one.
+    pub denials: Vec<Denial>,
+    /// What each client does, indexed by client. The spans have no gaps, and the last never ends.
+    pub activities: [Vec<ActivitySpan>; ClientId::MAX],
 }
 
 impl Causes {
@@ -37,10 +43,56 @@ impl Causes {
         sent.iter().rfind(|write| write.event == event || write.arrival == Some(event))
     }
 
+    /// Iterates over the activities of `client` during `span`, each cut to that span.
+    pub fn activities_in(
+        &self,
+        client: ClientId,
+        span: Interval,
+    ) -> impl DoubleEndedIterator<Item = ActivitySpan> + Clone {
+        let all = &self.activities[client.index()];
+        let begun = &all[..all.partition_point(|own| own.span.from < span.to)];
+        let overlapping = &begun[begun.partition_point(|own| own.span.to <= span.from)..];
+        let cut = move |own: &ActivitySpan| {
+            let span =
+                Interval { from: own.span.from.max(span.from), to: own.span.to.min(span.to) };
+            ActivitySpan { span, ..*own }
+        };
+        overlapping.iter().map(cut).filter(|own| own.span.from < own.span.to)
+    }
+
+    /// Returns what `client` does just before `at`.
+    pub fn activity_before(&self, client: ClientId, at: Time) -> Option<ActivitySpan> {
+        self.activities_in(client, Interval { from: Time::ZERO, to: at }).next_back()
+    }
+
     /// Returns the last lease period of `client` that has begun by `at`.
     pub fn period_at(&self, client: ClientId, at: Time) -> Option<&LeasePeriod> {
         self.leases.iter().rfind(|period| period.lease.client == client && period.lease.from <= at)
     }
+}
+
+/// A time in which a client does one thing for one reason.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct ActivitySpan {
+    /// The time. It is never empty.
+    pub span: Interval,
+    /// What the client does.
+    pub activity: Activity,
+    /// The fault that blocks the wait, stops the client, or holds up its request to storage.
+    pub fault: Option<FaultId>,
+}
+
+/// A request for the lock that the service denies or puts in its queue.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Denial {
+    /// The waiter.
+    pub client: ClientId,
+    /// Its attempt.
+    pub attempt: Attempt,
+    /// What the request meets at the server. It [denies requests](Blocker::denies_requests).
+    pub blocker: Blocker,
+    /// The event that follows the server's decision, or the number of events if none does.
+    pub next_event: usize,
 }
 
 /// An index into [`Causes::faults`].
@@ -130,6 +182,8 @@ pub struct LockEndCause {
     pub period: Option<LeasePeriod>,
     /// The client by whose clock the lock had expired, if the server does not decide that.
     pub claimant: Option<ClientId>,
+    /// What the holder does when `period` has passed, or when the lock ends if that is sooner.
+    pub holder_activity: Activity,
     /// The outage during which the lock ended, or which kept `claimant` from ending it when it could.
     pub outage: Option<FaultId>,
     /// The fault that ended the lock, unless it was released or its whole lease passed.
@@ -160,6 +214,8 @@ pub struct SentWrite {
     pub fault: Option<FaultId>,
     /// The total delay that faults add.
     pub delay: Duration,
+    /// Whether it arrives during a lock-delay.
+    pub arrives_in_lock_delay: bool,
 }
 
 impl SentWrite {

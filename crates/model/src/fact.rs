@@ -6,6 +6,7 @@
 
 use serde::Serialize;
 
+use crate::activity::Activity;
 use crate::fault::{OutageMode, Route};
 use crate::node::{Attempt, ClientId, ServerId};
 use crate::time::{Duration, Time};
@@ -38,6 +39,10 @@ pub enum Fact {
     DenialIgnored(ClientId),
     /// Storage serves this client's read.
     ReadServed(ClientId),
+    /// This client's request for the lock reaches a server, outside an outage.
+    RequestArrived(ClientId),
+    /// What a client does from now on, and the effect that makes it do so, if any.
+    Activity(ClientId, Activity, Option<Effect>),
 }
 
 /// A condition that one or more faults have brought about.
@@ -47,6 +52,10 @@ pub enum Effect {
     Pause(ClientId),
     /// A client's work hangs.
     Hang(ClientId),
+    /// A client has crashed or has been shut down.
+    Exit(ClientId),
+    /// A client's release has failed in its own process.
+    Leak(ClientId),
     /// A client cannot reach one server, or any if `None`.
     Partition(ClientId, Option<ServerId>),
     /// A client's next message on a route is delayed by this much, or dropped if `None`.

@@ -1,10 +1,11 @@
 //! The observer that keeps all that a trace needs, and attributes each fact to its fault.
 
+use crate::activity::Activity;
 use crate::causes::{
-    AbandonedRenewal, Causes, EndingFault, FailedMessages, FaultId, IgnoredDenial, LeasePeriod,
-    LockEndCause, ObservedFault, SentWrite, ServedRead,
+    AbandonedRenewal, ActivitySpan, Causes, Denial, EndingFault, FailedMessages, FaultId,
+    IgnoredDenial, LeasePeriod, LockEndCause, ObservedFault, SentWrite, ServedRead,
 };
-use crate::event::{Event, EventKind, FencedRead, LockEndReason, Observer, Write};
+use crate::event::{Event, EventKind, FencedRead, LockEndReason, MessageTopic, Observer, Write};
 use crate::fact::{Effect, Fact, Lease, LeaseOrigin, MessageFate, MessageHeader};
 use crate::fault::{Extent, Fault, FaultKind, OutageMode, Route, Target};
 use crate::node::{Attempt, ClientId, Node};
@@ -30,6 +31,8 @@ pub struct Recorder {
     rolled_back_to: Option<Time>,
     /// The fact about the next event, if that is the end of a lock.
     announcement: Option<Fact>,
+    /// The end of the latest lock-delay.
+    lock_delay_end: Time,
     clients: [ClientRecord; ClientId::MAX],
 }
 
@@ -46,6 +49,10 @@ struct ClientRecord {
     lease_observed_at: Time,
     /// The number of streaks before the client's current attempt.
     earlier_streaks: usize,
+    /// Whether a request for the lock has reached a server in the current step.
+    has_asked: bool,
+    /// The topic of the request to storage that a fault holds up in the current update, and that fault.
+    storage_fault: Option<(MessageTopic, FaultId)>,
 }
 
 impl Observer for Recorder {
@@ -62,7 +69,9 @@ impl Observer for Recorder {
                 arrival: None,
                 fault: None,
                 delay: Duration::ZERO,
+                arrives_in_lock_delay: false,
             }),
+            (EventKind::LockDelayBegan { until }, _) => self.lock_delay_end = until,
             (
                 EventKind::WriteAccepted { write, .. } | EventKind::WriteRejected { write, .. },
                 _,
@@ -102,6 +111,10 @@ impl Observer for Recorder {
             Fact::MessageRetransmitted(header) => {
                 self.fail_message(at, header, MessageFate::Retransmitted, self.last_ended)
             }
+            Fact::RequestArrived(client) => self.clients[client.index()].has_asked = true,
+            Fact::Activity(client, activity, effect) => {
+                self.continue_activity(at, client, activity, effect)
+            }
             Fact::DenialIgnored(client) => self.ignore_denial(at, client),
             Fact::LeaseBegan(lease) => self.begin_lease(lease),
             Fact::LeaseRolledBack(until) => self.rolled_back_to = Some(until),
@@ -136,6 +149,7 @@ impl Recorder {
             last_ended: None,
             announcement: None,
             rolled_back_to: None,
+            lock_delay_end: Time::ZERO,
             clients: [ClientRecord::default(); ClientId::MAX],
         }
     }
@@ -149,6 +163,59 @@ impl Recorder {
         let denials = &mut self.causes.ignored_denials;
         if !denials.iter().any(|denial| (denial.client, denial.attempt) == (client, attempt)) {
             denials.push(IgnoredDenial { client, attempt, at, next_event: self.events.len() });
+        }
+    }
+
+    fn continue_activity(
+        &mut self,
+        at: Time,
+        client: ClientId,
+        activity: Activity,
+        effect: Option<Effect>,
+    ) {
+        let record = &mut self.clients[client.index()];
+        let has_asked = std::mem::take(&mut record.has_asked);
+        let storage_fault = match (activity, record.storage_fault) {
+            (Activity::Reading, Some((MessageTopic::Read, fault)))
+            | (Activity::Writing, Some((MessageTopic::Write, fault))) => Some(fault),
+            _ => None,
+        };
+        if storage_fault.is_none() && activity != Activity::Paused {
+            record.storage_fault = None;
+        }
+        if let Activity::Waiting(blocker) = activity
+            && has_asked
+            && blocker.denies_requests()
+            && let Some(attempt) = self.attempt_of(client)
+        {
+            let denials = &mut self.causes.denials;
+            if let Some(index) = denials
+                .iter()
+                .rposition(|earlier| earlier.client == client)
+                .filter(|&index| denials[index].attempt == attempt)
+            {
+                denials.remove(index);
+            }
+            denials.push(Denial { client, attempt, blocker, next_event: self.events.len() });
+        }
+
+        let fault = effect.and_then(|effect| self.fault_behind(effect)).or(storage_fault);
+        let spans = &mut self.causes.activities[client.index()];
+        spans.pop_if(|last| last.span.from == at);
+        match spans.last_mut() {
+            Some(last) if (last.activity, last.fault) == (activity, fault) => {
+                last.span.to = Time::NEVER
+            }
+            last => {
+                if let Some(last) = last {
+                    last.span.to = at;
+                }
+                spans.push(ActivitySpan {
+                    span: Interval { from: at, to: Time::NEVER },
+                    activity,
+                    fault,
+                });
+            }
         }
     }
 
@@ -282,6 +349,8 @@ impl Recorder {
         if matches!(header.route, Route::ToService(_) | Route::FromService(_)) {
             let aftermath = if delay.is_some() { Effect::Backlog } else { Effect::Silence };
             self.effects.push((aftermath(header.client), id));
+        } else {
+            self.clients[header.client.index()].storage_fault = Some((header.topic, id));
         }
     }
 
@@ -370,7 +439,13 @@ impl Recorder {
             .iter()
             .find(|fault| fault.is_outage() && fault.span.contains(due))
             .map(|outage| outage.id);
+        let lease_end = period.map_or(event.at, |period| period.until.min(event.at));
+        let holder_activity = self
+            .causes
+            .activity_before(holder, lease_end)
+            .map_or(Activity::Idle, |last| last.activity);
         self.causes.lock_ends.push(LockEndCause {
+            holder_activity,
             event: self.events.len(),
             period,
             claimant,
@@ -420,6 +495,7 @@ impl Recorder {
         };
         let Some(sent) = self.causes.writes.iter_mut().rfind(is_same) else { return };
         sent.arrival = Some(self.events.len());
+        sent.arrives_in_lock_delay = at < self.lock_delay_end;
         if let Some(delay) = sent.fault {
             self.end_fault(delay, at);
         }
@@ -430,6 +506,10 @@ fn effect_begun_by(event: &Event) -> Option<Effect> {
     Some(match (event.kind, event.actor) {
         (EventKind::Paused { .. }, Node::Client(client)) => Effect::Pause(client),
         (EventKind::Hung, Node::Client(client)) => Effect::Hang(client),
+        (EventKind::Crashed | EventKind::ShutDown { .. }, Node::Client(client)) => {
+            Effect::Exit(client)
+        }
+        (EventKind::ReleaseFailed { .. }, Node::Client(client)) => Effect::Leak(client),
         (EventKind::Partitioned { server, .. }, Node::Client(client)) => {
             Effect::Partition(client, server)
         }
@@ -454,9 +534,12 @@ fn ends(event: &Event, effect: Effect) -> bool {
         Effect::Outage(_) => event.kind == EventKind::OutageEnded,
         Effect::Election => event.kind == EventKind::LeaderElected,
         Effect::OldPrimary(client) => event.kind == EventKind::SplitBrainEnded { client },
-        Effect::NextMessage(..) | Effect::Backlog(_) | Effect::Silence(_) | Effect::Promotion => {
-            false
-        }
+        Effect::Exit(_)
+        | Effect::Leak(_)
+        | Effect::NextMessage(..)
+        | Effect::Backlog(_)
+        | Effect::Silence(_)
+        | Effect::Promotion => false,
     }
 }
 

@@ -75,12 +75,16 @@ pub struct Recording {
 impl Recording {
     /// Starts recording a run of `setup`.
     pub fn new(setup: &Setup) -> Recording {
-        Recording { world: World::new(setup), recorder: Recorder::new(setup) }
+        let (world, mut recorder) = (World::new(setup), Recorder::new(setup));
+        world.report_activities(&mut recorder);
+        Recording { world, recorder }
     }
 
     /// Advances until the run ends or `budget` is exhausted.
     pub fn advance(&mut self, budget: &StepBudget) {
-        while budget.step(&mut self.world, &mut self.recorder) {}
+        while budget.step(&mut self.world, &mut self.recorder) {
+            self.world.report_activities(&mut self.recorder);
+        }
     }
 
     /// Returns the trace of the run so far.

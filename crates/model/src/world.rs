@@ -3,6 +3,7 @@
 //! Events are passed to an [`Observer`] instead of being stored, so a world is cheap to clone and a
 //! search can branch at any step.
 
+mod activity;
 mod fast_forward;
 mod faults;
 mod injection;
@@ -21,7 +22,7 @@ pub use termination::StopReason;
 use super::client::Client;
 use super::context::{Context, FaultSchedule};
 use super::event::FencedRead;
-use super::event::{EventKind, Observer, Write};
+use super::event::{EventKind, MessageTopic, Observer, Write};
 use super::event_queue::{EventQueue, ScheduledEvent, Timer};
 use super::fact::{Effect, Fact, MessageFate};
 use super::fault::{OutageMode, Start};
@@ -267,6 +268,9 @@ impl World {
                     let Message::Request { request, sent_at } = message else { return };
                     match actors.outages.mode() {
                         None => {
+                            if message.topic() == MessageTopic::Request {
+                                context.report(Fact::RequestArrived(client));
+                            }
                             actors.service.handle_request(server, client, request, sent_at, context)
                         }
                         Some(mode) => {

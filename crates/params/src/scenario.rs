@@ -21,7 +21,6 @@ use super::params::Params;
 use super::ranges;
 use super::schema::Key;
 use super::start_times::StartTimes;
-use crate::Keyword as _;
 
 /// The minimum duration of a leader's work, which prevents an infinite loop of writes in zero time.
 const MIN_LEADER_WORK: Duration = Duration::from_millis(100);

@@ -8,10 +8,12 @@ mod work;
 use faults::FaultState;
 use schedule::Scheduler;
 
+use super::activity::Activity;
 use super::clock::{ClientClock, LeaseDeadline};
 use super::context::Context;
 use super::event::EventKind;
 use super::event_queue::Timer;
+use super::fact::Effect;
 use super::fault::Anchor;
 use super::message::Message;
 use super::node::{ClientId, LockValue, Node, Period, Token, Version};
@@ -171,6 +173,47 @@ impl Client {
         }
     }
 
+    /// Returns what the client does and the effect that makes it do so, or `None` if it waits for
+    /// the lock. Only the world knows what blocks a waiter.
+    pub fn activity(&self, now: Time) -> Option<(Activity, Option<Effect>)> {
+        Some(match self.phase {
+            Phase::Waiting if now < self.setup.start => (Activity::Idle, None),
+            Phase::Waiting | Phase::AwaitingRetry { .. } => return None,
+            Phase::Done => (Activity::Idle, None),
+            Phase::Dead => (Activity::Dead, Some(Effect::Exit(self.id))),
+            Phase::Suspended { .. } => (Activity::Paused, Some(Effect::Pause(self.id))),
+            _ if self.is_paused() => (Activity::Paused, Some(Effect::Pause(self.id))),
+            Phase::Idle => (Activity::Idle, None),
+            Phase::Reading => (Activity::Reading, None),
+            Phase::Working { .. } | Phase::AboutTo(_) => (Activity::Working, None),
+            Phase::Writing | Phase::Draining => (Activity::Writing, None),
+            Phase::Hung { .. } => (Activity::Hung, Some(Effect::Hang(self.id))),
+            Phase::AwaitingMinHold => (Activity::DeferringRelease, None),
+            Phase::Releasing => (Activity::Releasing, None),
+            Phase::Leaking => (Activity::Leaking, Some(Effect::Leak(self.id))),
+        })
+    }
+
+    /// Returns whether the client's process is paused.
+    pub fn is_paused(&self) -> bool {
+        self.fault_state.active_pauses > 0
+    }
+
+    /// Returns whether the client expects a reply to its latest request for the lock.
+    pub fn has_open_request(&self) -> bool {
+        self.phase == Phase::Waiting && self.protocol.has_open_request()
+    }
+
+    /// Returns the client's side of the lock protocol.
+    pub fn lock(&self) -> &LockClient {
+        &self.protocol
+    }
+
+    /// Returns the clock of the client's host.
+    pub fn clock(&self) -> &ClientClock {
+        &self.clock
+    }
+
     /// Returns whether the client's library still has a valid lease and is renewing it.
     pub fn keeps_renewing(&self, now: Time) -> bool {
         self.phase == Phase::Leaking
@@ -185,9 +228,7 @@ impl Client {
 
     /// Returns whether the client is polling for the lock with no limit on attempts.
     pub fn is_polling(&self) -> bool {
-        self.phase == Phase::Waiting
-            && self.fault_state.active_pauses == 0
-            && self.protocol.polls_forever()
+        self.phase == Phase::Waiting && !self.is_paused() && self.protocol.polls_forever()
     }
 
     /// Returns whether the client is waiting for a reply from a key-based service, or still has a
@@ -238,7 +279,7 @@ impl Client {
     fn dispatch(&mut self, input: Input, context: &mut Context) {
         if self.has_exited() {
             self.handle_after_exit(input, context);
-        } else if self.fault_state.active_pauses > 0 {
+        } else if self.is_paused() {
             self.defer(input, context);
         } else {
             self.handle(input, context);

@@ -104,6 +104,16 @@ impl LockClient {
         }
     }
 
+    /// Returns whether a waiter expects a reply to its latest request for the lock.
+    pub fn has_open_request(&self) -> bool {
+        match self {
+            LockClient::Sessions(lock) => lock.has_open_request(),
+            LockClient::Keys(lock) => lock.awaits_reply(),
+            LockClient::Record(lock) => lock.has_open_request(),
+            LockClient::Connection(lock) => lock.has_open_request(),
+        }
+    }
+
     /// Returns whether the library still waits for `message`, or for the reply to it.
     pub fn awaits(&self, message: &Message, context: &Context) -> bool {
         match self {

@@ -148,11 +148,7 @@ impl LockService {
 
     /// Returns whether an old primary is still serving a client.
     pub fn has_split_brain(&self) -> bool {
-        match self {
-            LockService::Sessions(_) | LockService::Record(_) => false,
-            LockService::Keys(keys) => keys.has_split_brain(),
-            LockService::Connections(server) => server.has_split_brain(),
-        }
+        ClientId::first(ClientId::MAX).any(|client| self.is_on_old_primary(client))
     }
 
     /// Removes the old primary that was still serving `client`.
@@ -274,6 +270,32 @@ impl LockService {
             LockService::Keys(_) | LockService::Record(_) | LockService::Connections(_) => {
                 self.holder().is_none()
             }
+        }
+    }
+
+    /// Returns when the current lock-delay ends. Waiters that poll may acquire the lock only later.
+    pub fn lock_delay_end(&self) -> Option<Time> {
+        match self {
+            LockService::Sessions(sessions) => sessions.lock_delay_end(),
+            LockService::Keys(_) | LockService::Record(_) | LockService::Connections(_) => None,
+        }
+    }
+
+    /// Returns whether the servers are electing a leader.
+    pub fn is_electing(&self) -> bool {
+        match self {
+            LockService::Sessions(sessions) => sessions.is_electing(),
+            LockService::Record(record) => record.is_electing(),
+            LockService::Keys(_) | LockService::Connections(_) => false,
+        }
+    }
+
+    /// Returns whether an old primary is still serving `client`.
+    pub fn is_on_old_primary(&self, client: ClientId) -> bool {
+        match self {
+            LockService::Sessions(_) | LockService::Record(_) => false,
+            LockService::Keys(keys) => keys.is_on_old_primary(client),
+            LockService::Connections(server) => server.is_on_old_primary(client),
         }
     }
 

@@ -1,6 +1,7 @@
 //! Integration tests of the model. They write setups as query strings, and must not depend on the
 //! analysis, the view or the checker.
 
+mod activities;
 mod bands;
 mod causes;
 mod chubby;

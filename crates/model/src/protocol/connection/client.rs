@@ -98,6 +98,11 @@ impl ConnectionLock {
         self.state != ConnectionState::Closed
     }
 
+    /// Returns whether the client expects a reply to its request for the lock.
+    pub fn has_open_request(&self) -> bool {
+        self.state == ConnectionState::Locking
+    }
+
     /// Starts checking the lock periodically, unless the client already does.
     pub fn start_periodic_checks(&mut self, context: &mut Context) {
         if !std::mem::replace(&mut self.verifies_periodically, true) {

@@ -162,9 +162,9 @@ impl ConnectionService {
         context.emit(SERVICE_NODE, EventKind::SplitBrainBegan { client, duration });
     }
 
-    /// Returns whether an old primary is still serving a client.
-    pub fn has_split_brain(&self) -> bool {
-        self.peers.iter().any(|peer| peer.old_primaries > 0)
+    /// Returns whether an old primary is still serving `client`.
+    pub fn is_on_old_primary(&self, client: ClientId) -> bool {
+        self.peers[client.index()].old_primaries > 0
     }
 
     /// Removes the old primary that was still serving `client`.

@@ -149,6 +149,13 @@ impl KeyLock {
         self.round.is_some()
     }
 
+    /// Returns whether a key of this client's own lets it acquire the lock, because its current
+    /// request has set that key or because the lock is reentrant.
+    pub fn can_use_own_key(&self) -> bool {
+        self.options.client_rules.keys().is_reentrant
+            || self.round.is_some_and(|round| round.succeeded != 0)
+    }
+
     /// Returns whether the connection of `message` is still open. A timeout closes it, unless it is
     /// long-lived.
     pub fn awaits(&self, message: &Message, context: &Context) -> bool {

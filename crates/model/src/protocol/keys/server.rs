@@ -362,9 +362,9 @@ impl KeyService {
         self.old_primaries.push((client, primary));
     }
 
-    /// Returns whether an old primary is still serving a client.
-    pub fn has_split_brain(&self) -> bool {
-        !self.old_primaries.is_empty()
+    /// Returns whether an old primary is still serving `client`.
+    pub fn is_on_old_primary(&self, client: ClientId) -> bool {
+        self.old_primaries.iter().any(|(owner, _)| *owner == client)
     }
 
     /// Removes the old primary that was still serving `client`.
@@ -448,6 +448,11 @@ impl KeyService {
     /// Returns whether every server stores a key with `value`.
     pub fn all_servers_store(&self, value: Option<LockValue>) -> bool {
         self.servers.iter().all(|server| server.key.is_some_and(|key| Some(key.value) == value))
+    }
+
+    /// Returns whether a server has no key of a client other than `client`.
+    pub fn is_free_for(&self, id: ServerId, client: ClientId) -> bool {
+        self.servers[id.index()].key.is_none_or(|key| key.client == client)
     }
 
     /// Returns whether a server is running.

@@ -118,6 +118,27 @@ impl RecordLock {
         self.request_sent_at.is_some_and(|sent_at| message.request_time() == Some(sent_at))
     }
 
+    /// Returns whether the client expects a reply to its latest request.
+    pub fn has_open_request(&self) -> bool {
+        self.request_sent_at.is_some()
+    }
+
+    /// Returns from when the client may claim a record with this holder and version, or `None` if it
+    /// has yet to see that version.
+    pub fn takeover_time(
+        &self,
+        holder: LockValue,
+        version: Version,
+        clock: &ClientClock,
+        now: Time,
+    ) -> Option<Time> {
+        if self.identity == Some(holder) {
+            return Some(now);
+        }
+        let observed = self.observed.filter(|record| record.version == version)?;
+        Some(clock.time_of_deadline(observed.expiry, now))
+    }
+
     /// Returns whether the library keeps renewing the lease automatically.
     pub fn keeps_lock_alive(&self) -> bool {
         self.role == Role::Holder && self.renews

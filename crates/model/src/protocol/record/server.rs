@@ -53,11 +53,11 @@ impl RecordService {
         request_sent_at: Time,
         context: &mut Context,
     ) {
-        if self.active_elections > 0 {
+        if self.is_electing() {
             context.fail_request(client, request, MessageFate::Delayed, Effect::Election);
             return self.buffered_requests.push((client, request, request_sent_at));
         }
-        let holder = self.owner.map(|owner| owner.identity);
+        let holder = self.owner_identity();
         let reply = match request {
             Request::Get => Reply::Record { holder, version: self.version },
             Request::CompareAndSwap { version, .. } if version != self.version => Reply::Denied,
@@ -127,6 +127,21 @@ impl RecordService {
     /// Returns the holder named in the record, even if its lease has expired.
     pub fn holder(&self) -> Option<ClientId> {
         self.owner.map(|owner| owner.client)
+    }
+
+    /// Returns whether an election is in progress.
+    pub fn is_electing(&self) -> bool {
+        self.active_elections > 0
+    }
+
+    /// Returns the identity under which the holder appears in the record.
+    pub fn owner_identity(&self) -> Option<LockValue> {
+        self.owner.map(|owner| owner.identity)
+    }
+
+    /// Returns the version of the record.
+    pub fn version(&self) -> Version {
+        self.version
     }
 
     fn take_over(&mut self, client: ClientId, identity: LockValue, context: &mut Context) -> Token {

@@ -94,7 +94,7 @@ impl SessionService {
         request_sent_at: Time,
         context: &mut Context,
     ) {
-        if self.active_elections > 0 {
+        if self.is_electing() {
             let fate = match self.rules.on_leader_loss {
                 ConnectionPolicy::KeepOpen
                     if self.stalls_requests && !matches!(request, Request::Renew(_)) =>
@@ -189,7 +189,7 @@ impl SessionService {
     /// Completes an election. The new leader extends every session and handles buffered requests.
     pub fn elect_leader(&mut self, context: &mut Context) {
         self.active_elections = self.active_elections.saturating_sub(1);
-        if self.active_elections > 0 {
+        if self.is_electing() {
             return;
         }
         context.emit(SERVICE_NODE, EventKind::LeaderElected);
@@ -231,8 +231,13 @@ impl SessionService {
         self.queue.is_empty() && self.lock_delay_until.is_none()
     }
 
+    /// Returns whether an election is in progress.
+    pub fn is_electing(&self) -> bool {
+        self.active_elections > 0
+    }
+
     fn has_leader(&self) -> bool {
-        self.active_elections == 0 && !self.is_down
+        !self.is_electing() && !self.is_down
     }
 
     fn resume_serving(&mut self, context: &mut Context) {

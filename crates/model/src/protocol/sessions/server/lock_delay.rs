@@ -27,6 +27,11 @@ impl SessionService {
         }
     }
 
+    /// Returns when the current lock-delay ends, in simulation time.
+    pub fn lock_delay_end(&self) -> Option<Time> {
+        self.lock_delay_until.map(|until| self.clock.time_of_reading(until))
+    }
+
     pub(super) fn schedule_lock_delay_check(&self, context: &mut Context) {
         if let Some(until) = self.delayed_handover_time() {
             context.event_queue.schedule(
