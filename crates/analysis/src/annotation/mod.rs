@@ -25,8 +25,7 @@ pub use omission::{Omission, OmissionKind, omissions};
 pub use server::ServerAnnotation;
 pub use storage::{StorageAnnotation, WriteAcceptance, WriteRejection};
 pub use tenure::{
-    Grant, GrantEffect, GrantKind, Handover, StateAtExpiry, TenureAnnotation, TenureEnd,
-    TenureEndKind,
+    Grant, GrantEffect, GrantKind, Handover, TenureAnnotation, TenureEnd, TenureEndKind,
 };
 pub use work::{ReadRole, WorkAnnotation};
 

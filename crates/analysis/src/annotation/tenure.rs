@@ -1,5 +1,6 @@
 //! Annotations for who holds the lock, according to the service.
 
+use locksim_model::activity::{Activity, Blocker};
 use locksim_model::event::{LockEndReason, LockValue, Node, Period, Token};
 use locksim_model::{ClientId, Duration, Event, EventKind, Time};
 
@@ -160,24 +161,11 @@ pub enum TenureEndKind {
     Expired {
         /// When the lease expired. The service may notice only later.
         at: Time,
-        /// The holder's state at that time.
-        state: StateAtExpiry,
+        /// What the holder does at that time.
+        activity: Activity,
+        /// Whether the holder has aborted by the time that the service ends the lock.
+        has_aborted: bool,
     },
-}
-
-/// A client's state when its lease expires.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum StateAtExpiry {
-    /// The client has crashed or finished.
-    Inactive,
-    /// The client has aborted.
-    Aborted,
-    /// The client is paused.
-    Paused,
-    /// The client's write is in flight.
-    Writing,
-    /// The client is still working.
-    Working,
 }
 
 /// A small offset that orders two otherwise simultaneous events.
@@ -291,14 +279,14 @@ fn grant_effect(run: &Run, event: usize) -> Option<GrantEffect> {
 fn classify_handover(run: &Run, previous_index: usize, tenure: &Tenure) -> Handover {
     let (previous, previous_holder, from) =
         (&run.tenures[previous_index], run.attempt_for_tenure(previous_index), tenure.span.from);
-    let ends_now = |span: &Interval| from >= span.to && from.since(span.to) < TIME_EPSILON * 100;
+    let mut waits = run.waits(tenure.client, Interval { from: previous.span.to, to: from });
     match previous.end_reason {
         _ if previous.client == tenure.client => Handover::SameClient,
         Some(LockEndReason::Released) if previous_holder.tenure != Some(previous_index) => {
             Handover::ReleasedUnused
         }
         Some(LockEndReason::Released) => Handover::Released(previous.client),
-        _ if run.lock_delays.iter().any(ends_now) => Handover::AfterLockDelay,
+        _ if waits.any(|(blocker, _)| blocker == Blocker::LockDelay) => Handover::AfterLockDelay,
         reason => Handover::Lost {
             holder_continues: previous_holder.continues_without_lock()
                 && previous_holder.hold_ended_at > from,
@@ -331,20 +319,6 @@ fn classify_expiry(client: &ClientAttempt, tenure: &Tenure) -> TenureEndKind {
     let has_aborted = client.aborted.is_some_and(|(at, _)| at <= noticed);
     let at =
         if has_aborted { noticed } else { tenure.lease_expired_at }.min(noticed - TIME_EPSILON);
-    let is_writing = client.write_sent_at.is_some_and(|sent| sent < at)
-        && client.write_reply_at.is_none_or(|reply_at| reply_at > noticed + TIME_EPSILON * 100);
-    let state = if client.crashed_at.is_some_and(|crashed| crashed < noticed) {
-        StateAtExpiry::Inactive
-    } else if has_aborted {
-        StateAtExpiry::Aborted
-    } else if client.hold_ended_at <= at {
-        StateAtExpiry::Inactive
-    } else if client.is_paused(at) {
-        StateAtExpiry::Paused
-    } else if is_writing {
-        StateAtExpiry::Writing
-    } else {
-        StateAtExpiry::Working
-    };
-    TenureEndKind::Expired { at, state }
+    let activity = tenure.end.map_or(Activity::Idle, |end| end.holder_activity);
+    TenureEndKind::Expired { at, activity, has_aborted }
 }

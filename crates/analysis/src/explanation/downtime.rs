@@ -1,5 +1,6 @@
 //! Measures downtime, and finds its causes by rerunning the simulation without each possible cause.
 
+use locksim_model::activity::Blocker;
 use locksim_model::engine::{StepBudget, WhatIf, World};
 use locksim_model::event::LockEndReason;
 use locksim_model::protocol::Protocol;
@@ -85,9 +86,9 @@ impl Downtime {
             DowntimeCause::Keepalive => {
                 end_reason == Some(LockEndReason::Disconnected) && run.has_keepalive_timeout()
             }
-            DowntimeCause::LockDelay => {
-                run.lock_delays.iter().any(|delay| delay.to > span.from && delay.from < span.to)
-            }
+            DowntimeCause::LockDelay => setup.client_ids().any(|client| {
+                run.waits(client, span).any(|(blocker, _)| blocker == Blocker::LockDelay)
+            }),
             DowntimeCause::MinimumHold => true,
             // After an outage, the wait depends on timeouts rather than on the polling interval.
             DowntimeCause::Polling => awaited.and_then(|tenure| tenure.end?.outage).is_none(),

@@ -112,7 +112,7 @@ fn near_miss(run: &Run, accepted: &AcceptedWrite) -> NearMissReason {
     let has_skipped = |other: &&ClientAttempt| {
         other.period == write.period && other.skipped_at.is_some_and(|skipped| skipped <= at)
     };
-    if is_alone && run.lock_delays.iter().any(|delay| delay.contains(at)) {
+    if is_alone && accepted.sent.arrives_in_lock_delay {
         NearMissReason::LockDelay
     } else if is_down && accepted.has_lease && waits_out_lease {
         NearMissReason::RestartDelay

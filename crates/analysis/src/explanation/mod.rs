@@ -13,22 +13,23 @@ mod notes;
 mod rival;
 mod step;
 mod tone;
+mod topic;
 
 pub use chain::Chain;
 pub use downtime::{Downtime, DowntimeCause};
 pub use headline::{Headline, LeaderCondition};
-use locksim_model::OutcomeClass;
 use locksim_model::engine::StepBudget;
-pub use notes::{Note, RetryOutcome, StepdownEffect};
+use locksim_model::{OutcomeClass, Property};
+pub use notes::{DowntimeNote, Note, RetryOutcome, StepdownEffect};
 pub use step::{
-    Blocker, Disruption, Ending, ExpiryCause, ExpiryTimer, Leeway, LockEnd, Missed, NearMissReason,
-    Progress, Protection, Rival, RivalAction, Step, StepKind, StopReason, Takeover, TakeoverDelay,
-    TokenPair, WriterState,
+    Disruption, Ending, ExpiryCause, ExpiryTimer, Leeway, LockEnd, Missed, NearMissReason,
+    Progress, Protection, Rival, RivalAction, SkipCause, Step, StepKind, StopReason, Takeover,
+    TakeoverDelay, TokenPair, WriterState,
 };
 pub use tone::Tone;
 
 use self::chain::ChainBuilder;
-use super::assumption::Assumption;
+use self::topic::Topic;
 use super::diagnosis::{Diagnosis, diagnose_within};
 use super::run::Run;
 
@@ -43,10 +44,10 @@ pub struct Explanation {
     pub tone: Option<Tone>,
     /// The steps that lead to the headline.
     pub chain: Chain,
-    /// The causes, violations, downtime and caveats that the chain does not state.
+    /// The causes, violations, downtime, caveats and assumptions that the chain does not state.
     pub notes: Vec<Note>,
-    /// The assumptions that matter in this run, and that no step states.
-    pub assumptions: Vec<Assumption>,
+    /// Whether the run loses an update only because its reads carry no fencing token.
+    pub has_fencing_gap: bool,
 }
 
 /// Diagnoses and explains a run. This reruns the simulation without each candidate cause.
@@ -74,8 +75,16 @@ fn build_explanation(run: &Run, budget: &StepBudget) -> Explanation {
     let chain = builder.chain();
     let headline = Headline::of(run, &diagnosis, downtime.as_ref(), &chain);
     let notes = notes::collect(&builder, &chain, &headline);
+    // These read all notes, so that dropping one changes neither.
     let tone = Tone::of(run, &headline, &chain, &notes);
-    let mut assumptions = Assumption::of_run(run, budget);
-    assumptions.retain(|assumption| !chain.has(|step| step.states(*assumption)));
-    Explanation { diagnosis, headline, tone, chain, notes, assumptions }
+    let has_fencing_gap = notes.contains(&Note::FencingGap);
+
+    let mut stated = headline.topics(downtime.as_ref().and_then(|downtime| downtime.last_tenure));
+    stated.extend(chain.steps.iter().flat_map(|step| step.topics(chain.tenure)));
+    // A late write that does no damage is reported as luck, and not as a violation.
+    if !diagnosis.class.is_violation() || ending::unguarded_write(run).is_some() {
+        stated.push(Topic::Violation(Property::LateWrite));
+    }
+    let notes = topic::without_repeats(stated, notes);
+    Explanation { diagnosis, headline, tone, chain, notes, has_fencing_gap }
 }

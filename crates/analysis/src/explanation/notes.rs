@@ -15,10 +15,8 @@ use super::downtime::DowntimeCause;
 use super::ending::{unguarded_write, unread_writes};
 use super::headline::Headline;
 use super::holder::{Holder, affects};
-use super::step::{
-    Ending, ExpiryCause, LockEnd, NearMissReason, Protection, Step, StepKind, StopReason,
-    TakeoverDelay,
-};
+use super::step::{Ending, Protection, StepKind, StopReason};
+use crate::assumption::Assumption;
 use crate::diagnosis::{Cause, Finding};
 use crate::run::{AcceptedWrite, ClientAttempt, NEVER, Overlap, RejectedWrite, Run};
 
@@ -29,8 +27,17 @@ pub enum Note {
     Causes(Vec<Cause>),
     /// Faults that never took effect, but would cause the same violation without the others.
     MaskedFaults(Vec<Cause>),
-    /// Another violation, with those of its causes that are not stated yet.
-    Violation(Headline, Vec<Cause>),
+    /// Another violation.
+    Violation {
+        /// The violated property.
+        property: Property,
+        /// What happens.
+        headline: Headline,
+        /// Those of its causes that are not stated yet.
+        causes: Vec<Cause>,
+        /// For an overlap, the client that ends it by stopping, and what stops that client.
+        until: Option<(ClientId, StopReason)>,
+    },
     /// Why this client keeps the lock forever.
     LockStuck(ClientId, Protection),
     /// A further lost update.
@@ -40,8 +47,7 @@ pub enum Note {
         /// The client whose write it replaces.
         victim: ClientId,
     },
-    /// Two leaders overlap, until this client stops for this reason.
-    OverlapUntil(Overlap, ClientId, StopReason),
+
     /// The data of these clients was overwritten too, but a later write restored it.
     Restored(Vec<ClientId>),
     /// A client released a lock that belonged to another client.
@@ -116,18 +122,28 @@ pub enum Note {
     /// This client becomes leader, at a time that the chain does not cover.
     LeaderChanges(ClientId),
     /// The longest downtime, with the reasons for it that are not stated yet.
-    Downtime {
-        /// Its duration, or `None` if that is already stated.
-        duration: Option<Duration>,
-        /// The responsible faults.
-        faults: Vec<Cause>,
-        /// The mechanisms that prolong it.
-        causes: Vec<DowntimeCause>,
-        /// Whether there are further reasons, which are already stated.
-        is_partial: bool,
-    },
+    Downtime(DowntimeNote),
     /// The simulation was stopped before the run had ended.
     Truncated,
+    /// An assumption that takes effect in the run.
+    Assumption(Assumption),
+}
+
+/// The longest downtime of a run, without what is already stated.
+#[derive(Clone, PartialEq, Debug)]
+pub struct DowntimeNote {
+    /// The index in [`Run::tenures`] of the last tenure that began before it.
+    pub tenure: Option<usize>,
+    /// Whether it is a time without a leader, which matters even without a reason.
+    pub is_without_leader: bool,
+    /// Its duration, or `None` if that is already stated.
+    pub duration: Option<Duration>,
+    /// The responsible faults.
+    pub faults: Vec<Cause>,
+    /// The mechanisms that prolong it.
+    pub causes: Vec<DowntimeCause>,
+    /// Whether there are further reasons, which are already stated.
+    pub is_partial: bool,
 }
 
 impl Note {
@@ -170,10 +186,10 @@ pub enum StepdownEffect {
     PreservedSafety,
 }
 
-/// Returns the notes on a run, most important first.
+/// Returns all notes on a run, most important first. Some of them repeat the chain or each other.
 pub(super) fn collect(builder: &ChainBuilder, chain: &Chain, headline: &Headline) -> Vec<Note> {
     let run = builder.run;
-    let mut notes = Notes { run, builder, chain, noted: Vec::new(), list: Vec::new() };
+    let mut notes = Notes { run, builder, chain, list: Vec::new() };
     let decisive = builder.diagnosis.decisive_finding();
     notes.add_unchecked_requests();
     notes.list.extend(
@@ -191,10 +207,7 @@ pub(super) fn collect(builder: &ChainBuilder, chain: &Chain, headline: &Headline
         notes.list.push(Note::FencingGap);
     }
     let reacquired = run.tenures.iter().find(|tenure| run.is_reacquired_by_renewal(tenure));
-    let is_stated = chain.has(|kind| matches!(kind, StepKind::Ending(_, Ending::Reacquires(_))));
-    notes
-        .list
-        .extend(reacquired.filter(|_| !is_stated).map(|tenure| Note::Reacquired(tenure.client)));
+    notes.list.extend(reacquired.map(|tenure| Note::Reacquired(tenure.client)));
     let gave_up = run.first_attempts.iter().find(|first| {
         first.aborted.is_some_and(|(_, reason)| reason.was_waiting())
             && !run.is_recurring()
@@ -224,6 +237,7 @@ pub(super) fn collect(builder: &ChainBuilder, chain: &Chain, headline: &Headline
     if run.trace.outcome.ending == RunEndReason::Truncated {
         notes.list.push(Note::Truncated);
     }
+    notes.list.extend(Assumption::of_run(run, builder.budget).into_iter().map(Note::Assumption));
     notes.list
 }
 
@@ -231,28 +245,11 @@ struct Notes<'a> {
     run: &'a Run,
     builder: &'a ChainBuilder<'a>,
     chain: &'a Chain,
-    /// The causes that a note has stated.
-    noted: Vec<Cause>,
+
     list: Vec<Note>,
 }
 
 impl Notes<'_> {
-    /// Returns those of `causes` that neither a step nor a note states, and counts them as noted.
-    fn take_unstated(&mut self, causes: impl IntoIterator<Item = Cause>) -> Vec<Cause> {
-        let mut unstated: Vec<Cause> = causes.into_iter().collect();
-        for step in &self.chain.steps {
-            // Two faults can be equal, and then one step stands for only one of them.
-            let own = step.fault().map(Cause::Fault);
-            if let Some(index) = unstated.iter().position(|cause| own == Some(*cause)) {
-                unstated.remove(index);
-            }
-            unstated.retain(|cause| !step.implies(*cause));
-        }
-        unstated.retain(|cause| !self.noted.contains(cause));
-        self.noted.extend(&unstated);
-        unstated
-    }
-
     /// Adds the first release and the first renewal of a lock that belongs to another client.
     fn add_unchecked_requests(&mut self) {
         let deletion = self.run.tenures.iter().find_map(|tenure| match tenure.end_reason {
@@ -261,16 +258,7 @@ impl Notes<'_> {
             }
             _ => None,
         });
-        let is_in_chain =
-            self.chain.has(|kind| matches!(kind, StepKind::LockEnd(_, LockEnd::DeletedBy(_))));
-        let notes = [
-            (deletion.filter(|_| !is_in_chain), &schema::RELEASE),
-            (unchecked_renewal(self.run), &schema::EXTEND),
-        ];
-        for (note, key) in notes {
-            self.noted.extend(note.as_ref().map(|_| Cause::Setting(key)));
-            self.list.extend(note);
-        }
+        self.list.extend(deletion.into_iter().chain(unchecked_renewal(self.run)));
     }
 
     fn add_causes(&mut self, finding: &Finding) {
@@ -279,11 +267,9 @@ impl Notes<'_> {
             .conditions
             .iter()
             .filter(|condition| is_notable(run, finding.property, condition));
-        let unstated = self.take_unstated(finding.causes.iter().chain(conditions).copied());
-        let (masked, causes): (Vec<Cause>, Vec<Cause>) =
-            unstated.into_iter().partition(|cause| self.is_masked(*cause, finding));
-        self.list.extend((!causes.is_empty()).then_some(Note::Causes(causes)));
-        self.list.extend((!masked.is_empty()).then_some(Note::MaskedFaults(masked)));
+        let all = finding.causes.iter().chain(conditions).copied();
+        let (masked, causes) = all.partition(|cause| self.is_masked(*cause, finding));
+        self.list.extend([Note::Causes(causes), Note::MaskedFaults(masked)]);
     }
 
     /// Returns whether `cause` is a fault that never took effect, but would without the other causes.
@@ -328,13 +314,10 @@ impl Notes<'_> {
     fn add_other_overwrites(&mut self, finding: &Finding) {
         let (run, lost) = (self.run, lost_clients(self.run, finding));
         for &client in &lost {
-            let is_victim = |kind: &StepKind| matches!(kind, StepKind::Ending(_, Ending::Overwrite { victim, .. }) if *victim == client);
             let replaces = |accepted: &&AcceptedWrite| {
                 unread_writes(run, accepted).iter().any(|unread| unread.write.client == client)
             };
-            if let Some(loss) = run.accepted_writes.iter().find(replaces)
-                && !self.chain.has(is_victim)
-            {
+            if let Some(loss) = run.accepted_writes.iter().find(replaces) {
                 self.list.push(Note::Overwrite { writer: loss.write.client, victim: client });
             }
         }
@@ -348,37 +331,26 @@ impl Notes<'_> {
     }
 
     fn add_violation(&mut self, finding: &Finding) {
-        let (run, diagnosis) = (self.run, self.builder.diagnosis);
-        let unstated = self.take_unstated(finding.causes.iter().copied());
-        let (masked, causes): (Vec<Cause>, Vec<Cause>) =
-            unstated.into_iter().partition(|cause| self.is_masked(*cause, finding));
-        let has = |property| diagnosis.findings.iter().any(|other| other.property == property);
-        let is_obvious = match finding.property {
-            Property::LateWrite => {
-                !diagnosis.class.is_violation() || unguarded_write(run).is_some()
+        let (run, property) = (self.run, finding.property);
+        let (masked, causes) =
+            finding.causes.iter().partition(|cause| self.is_masked(**cause, finding));
+        let last_step = self.builder.work_overlap().and_then(|(_, step)| step);
+        let until = match last_step.map(|step| step.kind) {
+            Some(StepKind::Ending(client, Ending::KeepsWorking { until: Some(reason), .. }))
+                if property == Property::WorkOverlap =>
+            {
+                Some((client, reason))
             }
-            Property::LeaseOverlap => {
-                has(Property::WorkOverlap)
-                    || self.chain.takeover().is_some_and(|takeover| takeover.overlaps)
-            }
-            _ => false,
+            _ => None,
         };
-        let headline = Headline::of_violation(run, finding);
-        if let Headline::WorkOverlap(overlap) = &headline
-            && let Some((_, Some(Step { kind, .. }))) = self.builder.work_overlap()
-            && let StepKind::Ending(client, Ending::KeepsWorking { until: Some(reason), .. }) = kind
-            && causes.is_empty()
-        {
-            self.list.push(Note::OverlapUntil(overlap.clone(), client, reason));
-        } else if finding.property == Property::LateWrite
-            && causes.is_empty()
-            && let Some(note) = spared_waiter(run, self.builder.budget)
-        {
-            self.list.push(note);
-        } else if !is_obvious || !causes.is_empty() {
-            self.list.push(Note::Violation(headline, causes));
+        if property == Property::LateWrite {
+            self.list.extend(spared_waiter(run, self.builder.budget));
         }
-        self.list.extend((!masked.is_empty()).then_some(Note::MaskedFaults(masked)));
+        let headline = Headline::of_violation(run, finding);
+        self.list.extend([
+            Note::Violation { property, headline, causes, until },
+            Note::MaskedFaults(masked),
+        ]);
         if [Property::Stuck, Property::MissedJob].contains(&finding.property) {
             self.list.extend(self.deadlock());
         }
@@ -403,20 +375,12 @@ impl Notes<'_> {
         if outcome.lost_updates + outcome.duplicates > 0 {
             return;
         }
-        let has_ending = |matches: fn(&Ending) -> bool| {
-            self.chain.has(|kind| matches!(kind, StepKind::Ending(_, ending) if matches(ending)))
-        };
         if let Some(rejected) = run.rejected_writes.first() {
-            if !has_ending(|ending| matches!(ending, Ending::Rejection(..))) {
-                self.list.push(Note::Rejection(*rejected));
-            }
+            self.list.push(Note::Rejection(*rejected));
         } else if self.builder.diagnosis.class == OutcomeClass::Protected {
             self.list.push(Note::Protected);
         }
-        let is_spared = self.list.iter().any(|note| matches!(note, Note::SparedWaiter { .. }));
-        if !self.chain.has(StepKind::is_luck) && !is_spared {
-            self.list.extend(self.luck());
-        }
+        self.list.extend(self.luck());
         let failed = self.chain.steps.iter().find_map(|step| match step.kind {
             StepKind::Ending(client, Ending::Rejection(..) | Ending::Abort { .. }) => Some(client),
             _ => None,
@@ -464,80 +428,26 @@ impl Notes<'_> {
 
     fn add_downtime(&mut self, headline: &Headline) {
         let Some(downtime) = self.builder.downtime else { return };
-        let is_followed =
-            downtime.last_tenure.is_some() && downtime.last_tenure == self.chain.tenure;
-        let mut faults = self.take_unstated(downtime.faults.iter().copied().map(Cause::Fault));
-        let mut causes = downtime.causes.clone();
-        causes.retain(|cause| {
-            !((is_followed || *cause == DowntimeCause::Polling) && self.states_delay(*cause))
-        });
-        let is_partial =
-            faults.len() + causes.len() < downtime.faults.len() + downtime.causes.len();
+        let faults: Vec<Cause> = downtime.faults.iter().copied().map(Cause::Fault).collect();
         let is_stated = matches!(headline, Headline::NoLeader(_) | Headline::NoProgress(_))
-            || is_followed && self.chain.takeover().is_some_and(|takeover| takeover.wait.is_some());
+            || downtime.last_tenure == self.chain.tenure
+                && self.chain.takeover().is_some_and(|takeover| takeover.wait.is_some());
+        let mut causes = downtime.causes.clone();
         // A fraction of a second matters only where the wait is the point of the run.
         causes.retain(|cause| is_stated || *cause != DowntimeCause::LateExpiry);
-        if is_stated && !faults.is_empty() {
-            self.list.push(Note::Causes(std::mem::take(&mut faults)));
-        }
-        // Waiting for a client that is merely paused is not worth reporting.
-        let has_news = !causes.is_empty() || !faults.is_empty() && !downtime.causes.is_empty();
-        if has_news || self.run.workload().is_leader() && !is_stated {
-            let duration = Some(downtime.span.duration()).filter(|_| !is_stated);
-            self.list.push(Note::Downtime { duration, faults, causes, is_partial });
-        }
-    }
-
-    fn states_delay(&self, cause: DowntimeCause) -> bool {
-        let delay = self.chain.takeover().and_then(|takeover| takeover.delay);
-        let has = |matches: fn(&StepKind) -> bool| self.chain.has(matches);
-        match cause {
-            DowntimeCause::Expiry | DowntimeCause::NoRelease | DowntimeCause::SessionGrace => {
-                has(|kind| {
-                    matches!(
-                        kind,
-                        StepKind::LockEnd(_, LockEnd::Expired { .. })
-                            | StepKind::LockKept(_, Protection::NotRevoked { .. })
-                    )
-                })
-            }
-            DowntimeCause::LateExpiry => {
-                has(|kind| matches!(kind, StepKind::LockKept(_, Protection::NotRevoked { .. })))
-            }
-            DowntimeCause::Keepalive => {
-                has(|kind| matches!(kind, StepKind::LockEnd(_, LockEnd::KeepaliveTimeout)))
-            }
-            DowntimeCause::MinimumHold => has(|kind| {
-                matches!(
-                    kind,
-                    StepKind::LockKept(_, Protection::MinimumHold)
-                        | StepKind::LockEnd(
-                            _,
-                            LockEnd::Expired { cause: ExpiryCause::MinimumHold, .. }
-                        )
-                )
-            }),
-            DowntimeCause::LockDelay => {
-                delay == Some(TakeoverDelay::LockDelay)
-                    || has(|kind| {
-                        matches!(
-                            kind,
-                            StepKind::Ending(
-                                _,
-                                Ending::HarmlessWrite(_, NearMissReason::LockDelay)
-                            )
-                        )
-                    })
-            }
-            DowntimeCause::Polling => {
-                delay == Some(TakeoverDelay::Polling) || has(StepKind::is_expiry_after_outage)
-            }
-        }
+        self.list.extend(is_stated.then(|| Note::Causes(faults.clone())));
+        self.list.push(Note::Downtime(DowntimeNote {
+            tenure: downtime.last_tenure,
+            is_without_leader: self.run.workload().is_leader(),
+            duration: Some(downtime.span.duration()),
+            faults,
+            causes,
+            is_partial: false,
+        }));
     }
 
     /// Says why the first fault of a safe run is harmless, if it has missed every holder.
     fn add_idle_fault(&mut self) {
-        let is_stated = self.chain.steps.iter().any(|step| step.fault().is_some());
         // A lock from an old primary is no tenure, because the service does not know of it.
         let affects_stranded_holder = |observed: &ObservedFault| {
             self.run.attempts().filter(|attempt| attempt.tenure.is_none()).any(|attempt| {
@@ -548,15 +458,14 @@ impl Notes<'_> {
             })
         };
         let misses_holders = |observed: &&ObservedFault| {
-            !self.noted.contains(&Cause::Fault(observed.fault))
-                && observed.fault.kind != FaultKind::ReleaseFailure
+            observed.fault.kind != FaultKind::ReleaseFailure
                 && !affects_stranded_holder(observed)
                 && self.run.tenures.iter().all(|tenure| {
                     !affects(observed, tenure.client, self.run)
                         || !observed.overlaps(tenure.span.from, tenure.span.to)
                 })
         };
-        let fault = self.builder.faults.iter().find(misses_holders).filter(|_| !is_stated);
+        let fault = self.builder.faults.iter().find(misses_holders);
         self.list.extend(fault.copied().map(Note::MissesHolders));
     }
 }

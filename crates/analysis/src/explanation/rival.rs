@@ -1,15 +1,15 @@
 //! The step of a causal chain that says what another client does meanwhile.
 
-use locksim_model::causes::ObservedFault;
+use locksim_model::activity::Blocker;
 use locksim_model::event::{AbortReason, LockEndReason, MessageTopic, Period, SkipReason};
-use locksim_model::{ClientId, Duration, Event, EventKind, FaultKind, StorageCheck, Time};
+use locksim_model::{ClientId, Duration, Event, EventKind, Interval, StorageCheck, Time};
 
 use super::downtime::{Downtime, DowntimeCause};
 use super::holder::Holder;
 use super::step::{
-    Blocker, Missed, Rival, RivalAction, Step, StepKind, Takeover, TakeoverDelay, TokenPair,
+    Missed, Rival, RivalAction, SkipCause, Step, StepKind, Takeover, TakeoverDelay, TokenPair,
 };
-use crate::run::{AcceptedWrite, ClientAttempt, Run, Tenure};
+use crate::run::{AcceptedWrite, ClientAttempt, Run};
 use crate::sort::CompactSort as _;
 
 /// A holder and the client that acquires the lock after it.
@@ -34,7 +34,7 @@ impl Succession<'_> {
             event.client() == Some(next.id) && matches!(event.kind, EventKind::Acquired { .. })
         })?;
         let (action, write) = self.action(acquired);
-        let delay = self.delay(tenure.span.from);
+        let delay = self.delay();
         let has_waited = self.waiting_since()? < holder.tenure.span.to;
         let is_released = holder.tenure.end_reason == Some(LockEndReason::Released);
         let is_routine = is_released
@@ -148,35 +148,26 @@ impl Succession<'_> {
         (action, write.filter(|_| action == RivalAction::Writes))
     }
 
-    /// Returns what kept the next client from the lock until `granted_at`.
-    fn delay(&self, granted_at: Time) -> Option<TakeoverDelay> {
+    /// Returns what kept the next client from the lock, apart from its predecessor's work.
+    fn delay(&self) -> Option<TakeoverDelay> {
         let Succession { run, holder, next, .. } = *self;
-        let (end, requested_at) = (holder.tenure.span.to, self.waiting_since()?);
+        let whole = Interval { from: self.waiting_since()?, to: next.acquired_at? };
+        let afterward = Interval { from: holder.tenure.span.to.max(whole.from), ..whole };
+        let is_blocked_by =
+            |wanted| run.waits(next.id, afterward).any(|(blocker, _)| blocker == wanted);
+        let awaits = |outage| {
+            run.waits(next.id, whole)
+                .any(|(blocker, wait)| (blocker, wait.fault) == (Blocker::Outage, Some(outage)))
+        };
         let is_released = holder.tenure.end_reason == Some(LockEndReason::Released);
-        let is_waited_for = |to: Time| end.max(requested_at) < to && to <= granted_at;
-        let is_outage = |observed: &ObservedFault| {
-            let is_restart = observed.fault.kind == FaultKind::Restart && !self.overlaps();
-            observed.is_outage() || is_restart && run.setup().servers() == 1
-        };
-        let is_awaited_outage =
-            |observed: &ObservedFault| is_outage(observed) && requested_at < observed.span.to;
-        let covers_expiry = |observed: &ObservedFault| {
-            holder.tenure.end.and_then(|end| end.outage) == Some(observed.id)
-        };
-        let blocks_request = |observed: &ObservedFault| {
-            is_awaited_outage(observed)
-                && (is_waited_for(observed.span.to) || covers_expiry(observed))
-        };
+        let release = holder.obstacle(MessageTopic::Release, holder.tenure.span.from);
         let polls = |downtime: &Downtime| {
             downtime.causes.contains(&DowntimeCause::Polling)
                 && Some(downtime.span.to) == next.acquired_at
         };
-        if run.lock_delays.iter().any(|delay| is_waited_for(delay.to)) {
+        if is_blocked_by(Blocker::LockDelay) {
             Some(TakeoverDelay::LockDelay)
-        } else if is_released
-            && holder
-                .obstacle(MessageTopic::Release, holder.tenure.span.from)
-                .is_some_and(is_awaited_outage)
+        } else if is_released && release.is_some_and(|fault| fault.is_outage() && awaits(fault.id))
         {
             let period = holder.tenure.end.and_then(|end| end.period);
             let is_overdue = period.is_some_and(|period| {
@@ -189,7 +180,9 @@ impl Succession<'_> {
             } else {
                 TakeoverDelay::BlockedRelease
             })
-        } else if run.obstacles(next.id).any(blocks_request) {
+        } else if is_blocked_by(Blocker::Outage) && !self.overlaps()
+            || holder.tenure.end.and_then(|end| end.outage).is_some_and(awaits)
+        {
             Some(TakeoverDelay::Outage)
         } else {
             self.downtime.is_some_and(polls).then_some(TakeoverDelay::Polling)
@@ -221,26 +214,25 @@ pub(super) fn skip_at(run: &Run, event: usize, missed: Missed) -> Option<Step> {
     let skipped = run.trace.events[event];
     let EventKind::JobSkipped { period, reason } = skipped.kind else { return None };
     let client = skipped.client()?;
-    let asked_at = run.attempt_of(event).requested_at.unwrap_or(skipped.at);
-    let holds = |tenure: &&Tenure| tenure.span.from <= skipped.at && asked_at < tenure.span.to;
-    let in_lock_delay = run.lock_delays.iter().any(|delay| delay.contains(asked_at));
+    let attempt = run.attempt_of(event);
     let is_releasing = reason == SkipReason::Busy
         && run
-            .failed_messages(run.attempt_of(event), MessageTopic::Release)
+            .failed_messages(attempt, MessageTopic::Release)
             .any(|streak| streak.next_event <= event);
-    let blocker = (run.tenures.iter().find(holds))
-        .map(|tenure| {
-            if tenure.span.contains(skipped.at) {
-                Blocker::Holder(tenure.client)
-            } else {
-                Blocker::FormerHolder(tenure.client)
-            }
-        })
-        .or(in_lock_delay.then_some(Blocker::LockDelay));
-    let blocker = if is_releasing { Some(Blocker::OwnRelease) } else { blocker };
+    let denial = run.denial(attempt).filter(|_| reason == SkipReason::LockDenied);
+    let is_outdated = |holder| !run.holds_lock(holder, skipped.at);
+    let blocker = match denial.map(|denial| denial.blocker) {
+        _ if is_releasing => Some(SkipCause::OwnRelease),
+        Some(Blocker::Holder(holder)) if is_outdated(holder) => {
+            Some(SkipCause::FormerHolder(holder))
+        }
+        Some(blocker) => Some(SkipCause::Denied(blocker)),
+        None => None,
+    };
     // Only a holder can be said to block a whole series of jobs.
     let missed = match (missed, blocker) {
-        (Missed::Streak(1), _) | (_, Some(Blocker::Holder(_))) => missed,
+        (Missed::Streak(1), _) | (_, Some(SkipCause::Denied(Blocker::Holder(_)))) => missed,
+        (_, None) if run.tenure_at(skipped.at).is_some() => missed,
         _ => Missed::None,
     };
     let kind = StepKind::Rival(client, Rival::Skips { period, reason, blocker, missed });
@@ -248,8 +240,7 @@ pub(super) fn skip_at(run: &Run, event: usize, missed: Missed) -> Option<Step> {
     let is_request =
         |event: &Event| (event.client(), event.kind) == (Some(client), EventKind::LockRequested);
     let request = run.trace.events[..event].iter().rposition(is_request);
-    let is_outdated =
-        reason == SkipReason::LockDenied && matches!(blocker, Some(Blocker::FormerHolder(_)));
+    let is_outdated = matches!(blocker, Some(SkipCause::FormerHolder(_)));
     Some(Step { event: request.filter(|_| is_outdated).unwrap_or(event), kind })
 }
 
@@ -267,16 +258,11 @@ pub(super) fn gives_up(run: &Run, attempt: &ClientAttempt) -> Option<Step> {
     });
     let rival = match reason {
         AbortReason::AttemptsExhausted => {
-            let holder =
-                run.tenure_at(at).map(|tenure| tenure.client).filter(|holder| *holder != client);
-            let is_unreachable = run.obstacles(client).any(|observed| {
-                observed.is_outage()
-                    && observed.event < event
-                    && observed.end_event.is_none_or(|end| event < end)
-            });
-            let blocker =
-                if is_unreachable { Some(Blocker::Outage) } else { holder.map(Blocker::Holder) };
-            Rival::StopsPolling(blocker, at.since(attempt.requested_at?))
+            // The last request is in flight when the client gives up, so it does not say why.
+            let span = Interval { from: attempt.requested_at?, to: at };
+            let mut blockers = run.waits(client, span).map(|(blocker, _)| blocker);
+            let blocker = blockers.rfind(|blocker| *blocker != Blocker::MessageInFlight);
+            Rival::StopsPolling(blocker, span.duration())
         }
         _ => Rival::LosesSession { is_assumed: !was_removed },
     };

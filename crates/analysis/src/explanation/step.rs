@@ -2,14 +2,11 @@
 //! the run: what happened to it, why its lock ended or survived, what its rival did, and how it
 //! ended.
 
+use crate::run::RejectedWrite;
+use locksim_model::activity::Blocker;
 use locksim_model::causes::ObservedFault;
 use locksim_model::event::{Period, SkipReason, Token};
 use locksim_model::{ClientId, Duration, Fault, FaultKind, ServerId, Time};
-use locksim_params::schema::name;
-
-use crate::assumption::Assumption;
-use crate::diagnosis::Cause;
-use crate::run::RejectedWrite;
 
 /// One link of a causal chain.
 #[derive(Clone, PartialEq, Debug)]
@@ -269,7 +266,7 @@ pub enum Rival {
         /// Why it cannot run the job.
         reason: SkipReason,
         /// What keeps it from the lock, if its request is denied.
-        blocker: Option<Blocker>,
+        blocker: Option<SkipCause>,
         /// The consequence.
         missed: Missed,
     },
@@ -286,19 +283,15 @@ pub enum Rival {
     WaitsForever,
 }
 
-/// What makes the lock unavailable.
+/// What keeps a client from running a job.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Blocker {
-    /// This client holds it.
-    Holder(ClientId),
-    /// This client held it when the request arrived, and has lost it since.
+pub enum SkipCause {
+    /// The service denies its request for this reason.
+    Denied(Blocker),
+    /// This client held the lock when the request arrived, and has lost it since.
     FormerHolder(ClientId),
     /// The client is still retrying its release, which a fault keeps from the service.
     OwnRelease,
-    /// The service is unavailable.
-    Outage,
-    /// The service withholds it after its holder has failed.
-    LockDelay,
 }
 
 /// The jobs that nobody runs because a client skips them.
@@ -504,25 +497,6 @@ impl StepKind {
         }
     }
 
-    /// Returns whether the step already says what `assumption` does.
-    pub(super) fn states(&self, assumption: Assumption) -> bool {
-        assumption
-            == match self {
-                StepKind::Disruption(_, Disruption::BareMajority) => Assumption::BareMajority,
-                StepKind::Ending(
-                    _,
-                    Ending::Overwrite { writer: WriterState::IgnoresExpiry, .. }
-                    | Ending::Rejection(WriterState::IgnoresExpiry, _)
-                    | Ending::HarmlessWrite(WriterState::IgnoresExpiry, _),
-                ) => Assumption::IgnoresExpiry,
-                StepKind::LockEnd(_, LockEnd::Expired { cause: ExpiryCause::NotRenewed, .. }) => {
-                    Assumption::NoRenewal
-                }
-                StepKind::LockEnd(_, LockEnd::NotReplicated) => Assumption::LaggingReplica,
-                _ => return false,
-            }
-    }
-
     /// Returns whether the step says that a lease is counted from the end of an outage. That already
     /// accounts for the polling of a waiter that times the lease.
     pub(super) fn is_expiry_after_outage(&self) -> bool {
@@ -547,59 +521,5 @@ impl Step {
             }
             _ => None,
         }
-    }
-
-    /// Returns whether the step states a cause other than its own [fault](Self::fault), so that no
-    /// note has to.
-    pub(super) fn implies(&self, cause: Cause) -> bool {
-        use ExpiryCause::{FaultPlusWork, NotRenewed, WriteInFlight};
-        let key = match cause {
-            Cause::Setting(key) => key.name,
-            Cause::Fault(fault) => {
-                let is_bare =
-                    matches!(self.kind, StepKind::Disruption(_, Disruption::BareMajority));
-                let is_partial =
-                    fault.kind == FaultKind::Partition && fault.target.server().is_some();
-                return is_bare && is_partial;
-            }
-        };
-        let keys: &[&str] = match self.kind {
-            StepKind::Disruption(_, Disruption::Fault { fault, stops_renewals: true, .. })
-                if fault.fault.target.writer().is_some() =>
-            {
-                &[name::RENEW]
-            }
-            StepKind::Disruption(_, Disruption::LongWork(_)) => &[name::WORK, name::CLIENT_A],
-            StepKind::LockEnd(_, LockEnd::Expired { cause, .. }) => match cause {
-                FaultPlusWork { could_renew: true, .. } | ExpiryCause::LateGrant { .. } => {
-                    &[name::LEASE, name::RENEW, name::WORK]
-                }
-                FaultPlusWork { .. } => &[name::LEASE, name::WORK],
-                NotRenewed | WriteInFlight => &[name::LEASE, name::RENEW],
-                ExpiryCause::MinimumHold => &[name::LEASE, name::HOLD],
-                _ => &[name::LEASE],
-            },
-            StepKind::LockEnd(_, LockEnd::ConnectionReused)
-            | StepKind::LockStuck(_, Protection::Pool) => &[name::POOL],
-            StepKind::LockEnd(_, LockEnd::DeletedBy(_)) => &[name::RELEASE],
-            StepKind::LockEnd(_, LockEnd::ReleasedEarly) => &[name::UNLOCK],
-            StepKind::LockEnd(_, LockEnd::HoldOverByClock(_))
-            | StepKind::LockKept(_, Protection::MinimumHold) => &[name::HOLD],
-            StepKind::LockStuck(_, Protection::NoExpiry) => &[name::LEASE],
-            StepKind::LockStuck(_, Protection::Renewal | Protection::Leaked) => &[name::RENEW],
-            StepKind::Rival(_, Rival::StopsPolling(..)) => &[name::TRIES, name::MAX_WAIT],
-            StepKind::Rival(
-                _,
-                Rival::Takeover(Takeover {
-                    action: RivalAction::RepeatsJob { skew: Some(_), .. },
-                    ..
-                }),
-            ) => &[name::STARTS],
-            StepKind::Ending(_, Ending::Abort { reason: StopReason::RenewalDeadline, .. }) => {
-                &[name::DEADLINE]
-            }
-            _ => &[],
-        };
-        keys.contains(&key)
     }
 }

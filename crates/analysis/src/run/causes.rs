@@ -1,6 +1,7 @@
 //! Looks up the causes that the model has recorded, by attempt, tenure and write.
 
-use locksim_model::causes::{EndingFault, FailedMessages, ObservedFault, SentWrite};
+use locksim_model::activity::{Activity, Blocker};
+use locksim_model::causes::{ActivitySpan, Denial, EndingFault, FailedMessages, SentWrite};
 use locksim_model::event::{LockEndReason, MessageTopic};
 use locksim_model::fact::{AbandonReason, LeaseOrigin, MessageFate};
 use locksim_model::{ClientId, Duration, EventKind, Interval, Route, Time};
@@ -45,12 +46,22 @@ impl Run {
         )
     }
 
-    /// Returns the fault behind each streak of a client's failed messages.
-    pub(crate) fn obstacles(&self, client: ClientId) -> impl Iterator<Item = &ObservedFault> {
-        let causes = &self.trace.causes;
-        let own =
-            causes.failed_messages.iter().filter(move |streak| streak.header.client == client);
-        own.map(|streak| &causes[streak.fault])
+    /// Iterates over the parts of `span` in which `client` waits for the lock, each with its blocker.
+    pub(crate) fn waits(
+        &self,
+        client: ClientId,
+        span: Interval,
+    ) -> impl DoubleEndedIterator<Item = (Blocker, ActivitySpan)> + Clone {
+        self.trace.causes.activities_in(client, span).filter_map(|own| match own.activity {
+            Activity::Waiting(blocker) => Some((blocker, own)),
+            _ => None,
+        })
+    }
+
+    /// Returns the last request of an attempt that the service denies or queues.
+    pub(crate) fn denial(&self, attempt: &ClientAttempt) -> Option<&Denial> {
+        let mut denials = self.trace.causes.denials.iter();
+        denials.find(|denial| (denial.client, denial.attempt) == (attempt.id, attempt.number))
     }
 
     /// Returns whether `attempt` sent a write.

@@ -1,7 +1,7 @@
 //! Tests that the explanation of any run is well formed.
 
 use locksim_analysis::explanation::{
-    Blocker, Chain, Disruption, Ending, Explanation, LockEnd, Protection, Rival, StepKind,
+    Chain, Disruption, Ending, Explanation, LockEnd, Protection, Rival, SkipCause, StepKind,
 };
 use locksim_analysis::{Run, explain, explain_within};
 use locksim_model::engine::StepBudget;
@@ -64,7 +64,7 @@ fn describes(step: &StepKind, event: &Event) -> bool {
             | (Rival::Skips { .. }, E::JobSkipped { .. })
             | (Rival::StopsPolling(..), E::Aborted { reason: AbortReason::AttemptsExhausted })
             | (Rival::LosesSession { .. }, E::Aborted { reason: AbortReason::SessionEnded })
-            | (Rival::Skips { blocker: Some(Blocker::FormerHolder(_)), .. }, E::LockRequested)
+            | (Rival::Skips { blocker: Some(SkipCause::FormerHolder(_)), .. }, E::LockRequested)
             | (Rival::WaitsForever, E::LockRequested) => is_by(client),
             _ => false,
         },

@@ -2,13 +2,14 @@
 //! nobody else sent it.
 
 use locksim_model::EventKind;
+use locksim_model::activity::Blocker;
 use locksim_model::event::{MessageTopic, Period, SkipReason};
 
 use super::{Chain, ChainBuilder, fault_step};
 use crate::explanation::holder::{Fate, Holder};
 use crate::explanation::rival;
 use crate::explanation::step::{
-    Blocker, Disruption, Ending, Missed, Progress, Rival, Step, StepKind,
+    Disruption, Ending, Missed, Progress, Rival, SkipCause, Step, StepKind,
 };
 use crate::run::{ScheduledJob, Tenure};
 
@@ -99,9 +100,10 @@ impl ChainBuilder<'_> {
                 _,
                 Rival::Skips { reason: SkipReason::ServiceUnavailable, period, .. },
             ) => (failed(MessageTopic::Request), period),
-            StepKind::Rival(_, Rival::Skips { blocker: Some(Blocker::OwnRelease), period, .. }) => {
-                (failed(MessageTopic::Release), period)
-            }
+            StepKind::Rival(
+                _,
+                Rival::Skips { blocker: Some(SkipCause::OwnRelease), period, .. },
+            ) => (failed(MessageTopic::Release), period),
             _ => (None, job),
         };
         if let Some(request) = request {
@@ -116,9 +118,10 @@ impl ChainBuilder<'_> {
                 None,
             ));
         }
+        let denial = run.denial(run.attempt_of(skip.event));
         let at = run.trace.events[skip.event].at;
-        let is_withheld = run.lock_delays.iter().any(|delay| delay.contains(at));
         let last = run.tenures.iter().rposition(|tenure| tenure.event < skip.event);
+        let is_withheld = denial.is_some_and(|denial| denial.blocker == Blocker::LockDelay);
         let Some(index) = last.filter(|&index| is_withheld || run.tenures[index].span.contains(at))
         else {
             return self.waiter(skip, None);

@@ -5,7 +5,7 @@ use locksim_model::causes::{
 };
 use locksim_model::event::{LockEndReason, MessageTopic};
 use locksim_model::fact::MessageFate;
-use locksim_model::{Event, EventKind, Fault, FaultKind, RenewalPolicy, Route, Target};
+use locksim_model::{Event, EventKind, Fault, FaultKind, RenewalPolicy, Target};
 
 use super::{Fate, Holder};
 use crate::diagnosis::Cause;
@@ -17,9 +17,8 @@ type Lapse = (Option<Step>, ExpiryCause);
 impl Holder<'_> {
     /// Returns `None` if the holder kept the lock for as long as it needed it.
     pub(super) fn lock_end(&self) -> Option<Fate> {
-        use FaultKind::{Crash, Hang, Pause, Shutdown};
         let (reason, end) = self.tenure.end_reason.zip(self.tenure.end)?;
-        let stall = || self.caused_by(self.find_kind(&[Pause, Hang]));
+        let stall = || self.caused_by(self.stall());
         let by = |id, mechanism| self.ended(self.caused_by(Some(self.fault(id))), mechanism);
         let key_loss = |id| self.ended(self.bare_majority(), LockEnd::KeyLost(*self.fault(id)));
         let has_servers = self.run.multi_server_count().is_some();
@@ -54,13 +53,14 @@ impl Holder<'_> {
                 }
             }
             (LockEndReason::Revoked, Some(EndingFault::Removal(id))) => self.ended(
-                self.caused_by(self.find_kind(&[Crash])).or_else(stall),
+                self.caused_by(self.exit().filter(|exit| exit.fault.kind == FaultKind::Crash))
+                    .or_else(stall),
                 LockEnd::Revoked(*self.fault(id)),
             ),
             // Only a fault ends a lock in these ways.
             (LockEndReason::StateLost | LockEndReason::Revoked, _) => return None,
             (LockEndReason::Disconnected, _) => {
-                let exit = self.find_kind(&[Crash, Shutdown]).or(self.threat());
+                let exit = self.exit().or(self.stall());
                 self.ended(self.caused_by(exit), LockEnd::ConnectionClosed)
             }
             (LockEndReason::ConnectionReused, _) => self.ended(stall(), LockEnd::ConnectionReused),
@@ -168,9 +168,8 @@ impl Holder<'_> {
             return (Some(Step { event, kind }), ExpiryCause::NotReleased);
         }
         let obstacle = |topic| self.obstacle(topic, period.lease.from);
-        let lost_release =
-            obstacle(MessageTopic::Release).or(self.find_kind(&[FaultKind::ReleaseFailure]));
-        let exit = self.find_kind(&[FaultKind::Crash, FaultKind::Shutdown]);
+        let lost_release = obstacle(MessageTopic::Release).or(self.leak());
+        let exit = self.exit();
         let is_deferred =
             self.deferred_release().is_some_and(|(_, until)| self.tenure.span.to < until);
         let (fault, cause) = match (lost_release, exit) {
@@ -197,8 +196,8 @@ impl Holder<'_> {
                 (failure, self.silence(partition, period))
             }
             _ if is_deferred => (failure, ExpiryCause::MinimumHold),
-            _ if self.is_release_late() => (failure.or(self.threat()), ExpiryCause::SlowRelease),
-            _ => (failure.or(self.threat()), ExpiryCause::NotReleased),
+            _ if self.is_release_late() => (failure.or(self.stall()), ExpiryCause::SlowRelease),
+            _ => (failure.or(self.stall()), ExpiryCause::NotReleased),
         };
         let aborts = attempt.aborted.is_some();
         (fault.map(|fault| self.disruption(fault, aborts && self.stops_renewals(fault))), cause)
@@ -225,7 +224,7 @@ impl Holder<'_> {
 
     /// Explains the expiry of a lease that nothing renews.
     fn overrun(&self, period: LeasePeriod) -> Lapse {
-        use FaultKind::{Delay, Hang, MessageLoss, Pause};
+        use FaultKind::{Delay, Pause};
         let (run, span) = (self.run, self.tenure.span);
         let (lease, work) = (run.setup().granted_lease(), run.setup().clients[self.client].work);
         let stops_at_write = self.renewal_policy() == RenewalPolicy::UntilWrite;
@@ -235,13 +234,7 @@ impl Holder<'_> {
             let step = self.disruption(self.fault(id), stops_at_write);
             return (Some(self.with_lease_left(step, period.until)), ExpiryCause::WriteInFlight);
         }
-        let mut stalls = self.faults.iter().filter(|observed| {
-            let is_request =
-                matches!(observed.fault.target, Target::Message(_, Route::ToService(_)));
-            [Pause, Hang, Delay, MessageLoss].contains(&observed.fault.kind)
-                && !is_request
-                && observed.overlaps(span.from, span.to)
-        });
+        let mut stalls = self.stalls().into_iter();
         let Some(stall) =
             stalls.next().filter(|stall| work < lease || stall.span.duration() >= lease)
         else {

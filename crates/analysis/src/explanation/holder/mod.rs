@@ -29,7 +29,8 @@ pub(super) struct Holder<'a> {
     pub attempt: &'a ClientAttempt,
     /// The index of the event that ends the tenure.
     end_event: Option<usize>,
-    /// The faults that can affect the client before its tenure ends, most likely culprit first.
+    /// The faults that can affect the client before its tenure ends. Those without which the run ends
+    /// differently come first, and then the longest.
     faults: Vec<ObservedFault>,
     /// The inputs without which the run would end differently.
     causes: Vec<Cause>,
@@ -94,7 +95,7 @@ impl<'a> Holder<'a> {
         self.ended(None, LockEnd::Released(self.tenure.span.duration())).lock
     }
 
-    /// Returns the most likely culprit among the faults that share the effect `id`.
+    /// Returns the fault that stands for all that share the effect `id`.
     fn fault(&self, id: FaultId) -> &ObservedFault {
         self.faults.iter().find(|fault| fault.id == id).unwrap_or(&self.run.trace.causes[id])
     }
@@ -161,23 +162,59 @@ impl<'a> Holder<'a> {
             .then_some(Step { event, kind: StepKind::Disruption(self.client, disruption) })
     }
 
-    /// Returns the most likely culprit among the faults during the tenure that satisfy `matches`.
-    fn find(&self, matches: impl Fn(&ObservedFault) -> bool) -> Option<&ObservedFault> {
-        let span = self.tenure.span;
-        self.faults.iter().find(|fault| fault.overlaps(span.from, span.to) && matches(fault))
+    /// Returns the faults that the model has recorded as holding the client up during its tenure. Those
+    /// without which the run ends differently come first, and then those that took the most time.
+    fn stalls(&self) -> Vec<&ObservedFault> {
+        use FaultKind::{Delay, Hang, MessageLoss, Pause};
+        let spans = self.run.trace.causes.activities_in(self.client, self.tenure.span);
+        let time_taken = |id| {
+            let own = spans.clone().filter(|own| own.fault == Some(id));
+            own.fold(Duration::ZERO, |sum, own| sum + own.span.duration())
+        };
+        let mut stalls: Vec<&ObservedFault> = Vec::new();
+        for fault in spans.clone().filter_map(|own| Some(self.fault(own.fault?))) {
+            if [Pause, Hang, Delay, MessageLoss].contains(&fault.fault.kind)
+                && !stalls.contains(&fault)
+            {
+                stalls.push(fault);
+            }
+        }
+        stalls.compact_sort_by_key(|stall| {
+            (
+                !self.causes.contains(&Cause::Fault(stall.fault)),
+                std::cmp::Reverse(time_taken(stall.id)),
+            )
+        });
+        stalls
     }
 
-    fn find_kind(&self, kinds: &[FaultKind]) -> Option<&ObservedFault> {
-        self.find(|observed| kinds.contains(&observed.fault.kind))
+    /// Returns the first of the holder's [stalls](Self::stalls).
+    fn stall(&self) -> Option<&ObservedFault> {
+        self.stalls().first().copied()
     }
 
-    /// Returns the fault during the holder's work that is most likely to cost it the lock.
+    /// Returns the crash or shutdown of the holder, if that happens before its tenure ends.
+    fn exit(&self) -> Option<&ObservedFault> {
+        self.faults
+            .iter()
+            .find(|observed| [FaultKind::Crash, FaultKind::Shutdown].contains(&observed.fault.kind))
+    }
+
+    /// Returns the fault that makes the holder's release fail in its own process.
+    fn leak(&self) -> Option<&ObservedFault> {
+        self.faults.iter().find(|observed| {
+            observed.fault.kind == FaultKind::ReleaseFailure && self.tenure.event < observed.event
+        })
+    }
+
+    /// Returns the first of [`Self::faults`] that is in effect during the holder's work. It is what a
+    /// surviving lock is said to withstand, and never the cause of anything.
     fn threat(&self) -> Option<&ObservedFault> {
-        self.find(|observed| {
+        let span = self.tenure.span;
+        self.faults.iter().find(|observed| {
             // A clock that was wrong before the grant matters only if clients compare clocks.
-            let is_old_clock =
-                observed.is_clock_change() && observed.span.from < self.tenure.span.from;
-            observed.span.from <= self.attempt.hold_ended_at
+            let is_old_clock = observed.is_clock_change() && observed.span.from < span.from;
+            observed.overlaps(span.from, span.to.min(self.attempt.hold_ended_at))
                 && observed.topic != Some(MessageTopic::Release)
                 && (!is_old_clock || self.run.setup().profile().uses_client_clocks())
         })

@@ -1,5 +1,6 @@
 //! Explains why a holder kept its lock.
 
+use locksim_model::activity::Activity;
 use locksim_model::causes::ObservedFault;
 use locksim_model::protocol::Protocol;
 use locksim_model::service::LeaseClock;
@@ -10,16 +11,16 @@ use crate::explanation::step::{Leeway, Protection, Step, StepKind};
 use crate::run::NEVER;
 
 impl Holder<'_> {
-    /// Explains why the lock survives its most likely threat.
+    /// Explains why the lock survives its [threat](Self::threat).
     pub fn survival(&self) -> Fate {
-        use FaultKind::{Crash, Hang, ReleaseFailure, Shutdown};
         let run = self.run;
         let is_stuck = self.is_stuck();
-        let exit = self.find(|observed| {
-            [Crash, Hang, ReleaseFailure, Shutdown].contains(&observed.fault.kind)
-                && observed.span.to == NEVER
-        });
-        let fault = exit.filter(|_| is_stuck).or(self.threat());
+        let last = run.trace.causes.activity_before(self.client, NEVER);
+        let last = last
+            .filter(|last| !matches!(last.activity, Activity::Waiting(_)))
+            .and_then(|last| last.fault);
+        let halt = last.map(|id| self.fault(id)).or(self.exit()).or(self.leak());
+        let fault = halt.filter(|_| is_stuck).or(self.threat());
         let mut disruption = match fault {
             Some(fault) => Some(self.disruption(fault, self.stops_renewals(fault))),
             None if is_stuck => None,

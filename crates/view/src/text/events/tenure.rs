@@ -1,9 +1,9 @@
 //! Describes lock ownership from the lock service's point of view.
 
 use locksim_analysis::annotation::{
-    Grant, GrantEffect, GrantKind, Handover, StateAtExpiry, TenureAnnotation, TenureEnd,
-    TenureEndKind,
+    Grant, GrantEffect, GrantKind, Handover, TenureAnnotation, TenureEnd, TenureEndKind,
 };
+use locksim_model::activity::Activity;
 use locksim_model::event::{LockEndReason, Node};
 
 use locksim_model::{ClientId, ServiceKind, StorageCheckKind};
@@ -285,7 +285,7 @@ impl Narrator<'_> {
     fn caption_tenure_end(
         &self,
         id: ClientId,
-        TenureEnd { reason, kind, .. }: TenureEnd,
+        TenureEnd { reason, kind, believes_held, .. }: TenureEnd,
     ) -> Option<String> {
         let (service, profile) = (self.service_text.name, self.setup.profile());
 
@@ -314,17 +314,27 @@ impl Narrator<'_> {
             (_, TenureEndKind::ClockSkew) => {
                 format!("Clock skew makes {id}’s lease appear expired.")
             }
-            (_, TenureEndKind::Expired { state, .. }) => match state {
-                StateAtExpiry::Inactive => "The lease expires.".into(),
-                StateAtExpiry::Aborted if profile.is_timed_by_waiters() => {
+            (_, TenureEndKind::Expired { activity, has_aborted, .. }) => match activity {
+                Activity::Dead => "The lease expires.".into(),
+                _ if has_aborted && profile.is_timed_by_waiters() => {
                     "The waiter has seen no renewal for a full lease period.".into()
                 }
-                StateAtExpiry::Aborted => format!("{service} expires the lease."),
-                StateAtExpiry::Paused => format!("The lease expires while {id} is still paused."),
-                StateAtExpiry::Writing => {
+                _ if has_aborted => format!("{service} expires the lease."),
+                Activity::Paused if believes_held => {
+                    format!("The lease expires while {id} is still paused.")
+                }
+                Activity::Writing => {
                     format!("The lease expires while {id}’s write is still in flight.")
                 }
-                StateAtExpiry::Working => format!("The lease expires, but {id} does not notice."),
+                Activity::Reading | Activity::Working | Activity::Hung => {
+                    format!("The lease expires, but {id} does not notice.")
+                }
+                Activity::Idle
+                | Activity::Waiting(_)
+                | Activity::Paused
+                | Activity::DeferringRelease
+                | Activity::Releasing
+                | Activity::Leaking => "The lease expires.".into(),
             },
             (_, TenureEndKind::Ordinary | TenureEndKind::ServiceFault) => return None,
         })

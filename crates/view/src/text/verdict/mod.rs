@@ -13,7 +13,6 @@ use locksim_analysis::explanation::{Explanation, Note, StepKind, Tone};
 use locksim_model::{Duration, Setup};
 use serde::{Deserialize, Serialize};
 
-use super::assumption::describe_assumption;
 use super::library::abort_override;
 use super::names::{nowrap_duration, nowrap_units, sentence_case};
 use super::phrases::threshold_below;
@@ -84,18 +83,18 @@ impl fmt::Display for Verdict {
 
 /// Puts the explanation of a run into words.
 pub fn verdict(run: &Run, explanation: &Explanation) -> Verdict {
-    let Explanation { diagnosis, tone, chain, notes, assumptions, .. } = explanation;
+    let Explanation { diagnosis, tone, chain, notes, has_fencing_gap, .. } = explanation;
     let setup = run.setup();
     let writer = VerdictWriter { run, setup, service: service_text(setup.service.kind()) };
     let steps = chain.steps.iter().map(|step| VerdictStep {
         text: nowrap_units(&writer.step(&step.kind)),
         event: step.event,
     });
-    let notes = notes
-        .iter()
-        .map(|note| writer.note(note))
+    let (assumptions, notes): (Vec<&Note>, Vec<&Note>) =
+        notes.iter().partition(|note| matches!(note, Note::Assumption(_)));
+    let notes = (notes.into_iter().map(|note| writer.note(note)))
         .chain(abort_override(run))
-        .chain(assumptions.iter().copied().map(describe_assumption));
+        .chain(assumptions.into_iter().map(|note| writer.note(note)));
     let causes = diagnosis.causes().into_iter().map(|cause| cause.to_query_text(&run.resolved));
     Verdict {
         title: writer.title(explanation),
@@ -103,7 +102,7 @@ pub fn verdict(run: &Run, explanation: &Explanation) -> Verdict {
         notes: notes.map(|note| nowrap_units(&note)).collect(),
         causes: causes.collect(),
         tone: *tone,
-        has_fencing_gap: explanation.notes.iter().any(|note| matches!(note, Note::FencingGap)),
+        has_fencing_gap: *has_fencing_gap,
     }
 }
 

@@ -2,15 +2,16 @@
 
 use locksim_analysis::diagnosis::Cause;
 use locksim_analysis::explanation::{
-    DowntimeCause, Headline, LockEnd, Note, RetryOutcome, StepdownEffect,
+    DowntimeCause, DowntimeNote, LockEnd, Note, RetryOutcome, StepdownEffect,
 };
 use locksim_analysis::run::RejectedWrite;
-use locksim_model::{ClientId, Duration, Time, WorkloadKind};
+use locksim_model::{ClientId, Time, WorkloadKind};
 use locksim_params::schema::name;
 use locksim_params::{ClientABehavior, Key};
 
 use super::headline::{clients_do, writes_are};
 use super::{FENCING_GAP_NOTE, VerdictWriter, sentence};
+use crate::text::assumption::describe_assumption;
 use crate::text::faults::fault_clause;
 use crate::text::names::{join_with_and, storage_check_predicate};
 use crate::text::phrases::{
@@ -30,19 +31,20 @@ impl VerdictWriter<'_> {
                 "without the other causes, a fault that this run never reaches would still break it: {}",
                 self.causes(faults)
             ),
-            Note::Violation(headline, causes) if causes.is_empty() => self.headline(headline),
-            Note::Violation(headline, causes) => {
-                format!("{}, because {}", self.headline(headline), self.causes(causes))
+            Note::Violation { headline, causes, until, .. } => {
+                let reason = match (causes.as_slice(), *until) {
+                    ([], None) => String::new(),
+                    ([], Some((client, reason))) => {
+                        format!(", because {client} stops only when {}", self.stop_reason(reason))
+                    }
+                    _ => format!(", because {}", self.causes(causes)),
+                };
+                self.headline(headline) + &reason
             }
             Note::LockStuck(holder, protection) => self.lock_stuck(*holder, *protection),
             Note::Overwrite { writer, victim } => {
                 format!("{writer} also overwrites a write from {victim}")
             }
-            Note::OverlapUntil(overlap, client, reason) => format!(
-                "{}, because {client} stops only when {}",
-                self.headline(&Headline::WorkOverlap(overlap.clone())),
-                self.stop_reason(*reason)
-            ),
             Note::Rejection(rejected) => self.rejection_note(rejected),
             Note::Restored(clients) => {
                 format!(
@@ -108,9 +110,8 @@ impl VerdictWriter<'_> {
             Note::NoCandidates => {
                 "a leader that steps down does not campaign again, so no candidate is left".into()
             }
-            Note::Downtime { duration, faults, causes, is_partial } => {
-                self.downtime(*duration, faults, causes, *is_partial)
-            }
+            Note::Downtime(downtime) => self.downtime(downtime),
+            Note::Assumption(assumption) => return describe_assumption(*assumption),
             Note::ReusesLock(holder) => reuse_clause(*holder, self.run.workload()),
             Note::LeaderChanges(leader) => {
                 format!("at another time, {leader} takes over as leader")
@@ -166,13 +167,8 @@ impl VerdictWriter<'_> {
         }
     }
 
-    fn downtime(
-        &self,
-        duration: Option<Duration>,
-        faults: &[Cause],
-        causes: &[DowntimeCause],
-        is_partial: bool,
-    ) -> String {
+    fn downtime(&self, downtime: &DowntimeNote) -> String {
+        let DowntimeNote { duration, ref faults, ref causes, is_partial, .. } = *downtime;
         let (setup, profile) = (self.setup, self.setup.profile());
         let describe = |cause: &DowntimeCause| {
             Some(match cause {

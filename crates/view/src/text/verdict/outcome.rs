@@ -2,9 +2,10 @@
 //! function returns text that still needs its initial capital and its final period.
 
 use locksim_analysis::explanation::{
-    Blocker, Ending, Missed, NearMissReason, Rival, RivalAction, StopReason, Takeover,
+    Ending, Missed, NearMissReason, Rival, RivalAction, SkipCause, StopReason, Takeover,
     TakeoverDelay, TokenPair, WriterState,
 };
+use locksim_model::activity::Blocker;
 use locksim_model::event::SkipReason;
 use locksim_model::{ClientId, Duration, FaultKind, StorageCheckKind, Time};
 
@@ -24,19 +25,21 @@ impl VerdictWriter<'_> {
             Rival::Takeover(ref takeover) => self.takeover(client, takeover),
             Rival::Skips { period, reason, blocker, missed } => {
                 let cause = match (reason, blocker) {
-                    (SkipReason::LockDenied, Some(Blocker::Holder(holder))) if holder == client => {
+                    (SkipReason::LockDenied, Some(SkipCause::Denied(Blocker::Holder(holder))))
+                        if holder == client =>
+                    {
                         "its own lock is still held".into()
                     }
-                    (SkipReason::LockDenied, Some(Blocker::Holder(holder))) => {
+                    (SkipReason::LockDenied, Some(SkipCause::Denied(Blocker::Holder(holder)))) => {
                         format!("{holder} still holds the lock")
                     }
-                    (SkipReason::LockDenied, Some(Blocker::FormerHolder(holder))) => {
+                    (SkipReason::LockDenied, Some(SkipCause::FormerHolder(holder))) => {
                         format!("{holder} holds the lock when {client} asks")
                     }
-                    (SkipReason::LockDenied, Some(Blocker::LockDelay)) => {
+                    (SkipReason::LockDenied, Some(SkipCause::Denied(Blocker::LockDelay))) => {
                         "the lock-delay is not over".into()
                     }
-                    (_, Some(Blocker::OwnRelease)) => {
+                    (_, Some(SkipCause::OwnRelease)) => {
                         "it is still trying to release the lock of its previous job".into()
                     }
                     (SkipReason::LockDenied, None) if profile.is_once_per_period() => {
@@ -53,7 +56,7 @@ impl VerdictWriter<'_> {
                     Missed::None
                         if matches!(
                             (reason, blocker),
-                            (SkipReason::LockDenied, Some(Blocker::Holder(_)))
+                            (SkipReason::LockDenied, Some(SkipCause::Denied(Blocker::Holder(_))))
                         ) =>
                     {
                         format!(
@@ -87,6 +90,7 @@ impl VerdictWriter<'_> {
                     _ => String::new(),
                 };
                 let state = match blocker {
+                    Some(Blocker::Holder(holder)) if holder == client => String::new(),
                     Some(Blocker::Holder(holder)) if profile.expires() => format!(
                         ", while {holder} still holds it with a lease of {}",
                         format_duration(profile.granted_lease)

@@ -1,9 +1,9 @@
 //! Tests that a run names what it assumes, and only that.
 
-use locksim_analysis::{Run, explain};
+use locksim_analysis::Run;
 use locksim_model::causes::Causes;
 use locksim_params::Query;
-use locksim_test_support::{parse_query, resolve_query, seconds};
+use locksim_test_support::{parse_query, seconds};
 use locksim_view::diagram::Question;
 use locksim_view::text::{client_view_verdict, log_text, run_summary};
 
@@ -143,7 +143,7 @@ fn patroni_runs_with_the_ttl_that_it_announces() {
 #[test]
 fn experiments_of_the_first_page_name_no_assumption() {
     for query in ["", "storage=fencing", "pause=3", "service=redlock&scenario=clock-jump"] {
-        assert_eq!(explain(&Run::of(&resolve_query(query))).assumptions, [], "{query}");
+        assert_explains(query, &[], &["assumes"]);
     }
 }
 

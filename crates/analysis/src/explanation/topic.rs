@@ -1,0 +1,307 @@
+//! What the headline, each step and each note talk about, and the one rule against repeats.
+
+use locksim_model::{ClientId, FaultKind, Property};
+use locksim_params::schema::{self, Key};
+
+use super::downtime::DowntimeCause;
+use super::headline::Headline;
+use super::notes::Note;
+use super::step::{
+    Disruption, Ending, ExpiryCause, LockEnd, NearMissReason, Protection, Rival, RivalAction, Step,
+    StepKind, StopReason, Takeover, TakeoverDelay, WriterState,
+};
+use crate::assumption::Assumption;
+use crate::diagnosis::Cause;
+
+/// Something that an explanation states at most once.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub(super) enum Topic {
+    /// A fault or a setting.
+    Cause(Cause),
+    /// What any one fault does to the run.
+    FaultEffect,
+    /// An assumption.
+    Assumption(Assumption),
+    /// That a property is violated.
+    Violation(Property),
+    /// Who overwrites this client's write.
+    LostWrite(ClientId),
+    /// That storage rejects a write.
+    Rejection,
+    /// That only timing saves the run.
+    Luck,
+    /// That a library acquires a lost lock again.
+    Reacquisition,
+    /// The duration of the downtime after the tenure with this index.
+    Downtime(Option<usize>),
+    /// One reason for the downtime after the tenure with this index.
+    Delay(Option<usize>, DowntimeCause),
+}
+
+/// Returns `notes` without whatever `stated` or an earlier note covers.
+pub(super) fn without_repeats(mut stated: Vec<Topic>, notes: Vec<Note>) -> Vec<Note> {
+    let keep = |note: Note| {
+        let note = note.without(&stated)?;
+        stated.extend(note.topics());
+        Some(note)
+    };
+    notes.into_iter().filter_map(keep).collect()
+}
+
+/// Removes the causes that are `stated`. Two faults can be equal, and one mention then stands for
+/// only one of them.
+fn remove_stated(causes: &mut Vec<Cause>, stated: &[Topic]) {
+    for topic in stated {
+        if let Some(index) = causes.iter().position(|cause| *topic == Topic::Cause(*cause)) {
+            causes.remove(index);
+        }
+    }
+    if stated.contains(&Topic::Assumption(Assumption::BareMajority)) {
+        causes.retain(|cause| {
+            !matches!(cause, Cause::Fault(fault) if fault.kind == FaultKind::Partition && fault.target.server().is_some())
+        });
+    }
+}
+
+fn settings(keys: &[&'static Key]) -> Vec<Topic> {
+    keys.iter().map(|key| Topic::Cause(Cause::Setting(key))).collect()
+}
+
+impl Note {
+    /// Returns the note without its parts that are `stated`, or `None` if it says nothing else.
+    fn without(mut self, stated: &[Topic]) -> Option<Note> {
+        let is_repeat = self.subject().is_some_and(|subject| stated.contains(&subject));
+        let is_news = match &mut self {
+            Note::Causes(causes) | Note::MaskedFaults(causes) => {
+                remove_stated(causes, stated);
+                !causes.is_empty()
+            }
+            Note::Violation { causes, .. } => {
+                remove_stated(causes, stated);
+                !is_repeat || !causes.is_empty()
+            }
+            Note::Downtime(downtime) => {
+                let count = downtime.faults.len() + downtime.causes.len();
+                let has_mechanism = !downtime.causes.is_empty();
+                remove_stated(&mut downtime.faults, stated);
+                let tenure = downtime.tenure;
+                downtime.causes.retain(|cause| !stated.contains(&Topic::Delay(tenure, *cause)));
+                downtime.is_partial = downtime.faults.len() + downtime.causes.len() < count;
+                downtime.duration.take_if(|_| is_repeat);
+                // Waiting for a client that is merely paused is not worth reporting.
+                !downtime.causes.is_empty()
+                    || !downtime.faults.is_empty() && (has_mechanism || is_repeat)
+                    || downtime.is_without_leader && !is_repeat
+            }
+            Note::MissesHolders(observed) => {
+                !is_repeat && !stated.contains(&Topic::Cause(Cause::Fault(observed.fault)))
+            }
+            _ => !is_repeat,
+        };
+        is_news.then_some(self)
+    }
+
+    /// Returns the topic that makes the note unnecessary if it is already stated.
+    fn subject(&self) -> Option<Topic> {
+        let setting = |key| Topic::Cause(Cause::Setting(key));
+        Some(match self {
+            Note::Violation { property, .. } => Topic::Violation(*property),
+
+            Note::Overwrite { victim, .. } => Topic::LostWrite(*victim),
+            Note::DeletedOtherKey { .. } => setting(&schema::RELEASE),
+            Note::RenewedOtherKey { .. } | Note::RecreatedKey(_) => setting(&schema::EXTEND),
+            Note::Reacquired(_) => Topic::Reacquisition,
+            Note::Rejection(_) => Topic::Rejection,
+            Note::LuckyTiming
+            | Note::UnguardedWrite(_)
+            | Note::OldPrimaryWrite(_)
+            | Note::NeverResumes(_) => Topic::Luck,
+            Note::MissesHolders(_) => Topic::FaultEffect,
+            Note::Downtime(downtime) => Topic::Downtime(downtime.tenure),
+            Note::Assumption(assumption) => Topic::Assumption(*assumption),
+            Note::Causes(_)
+            | Note::MaskedFaults(_)
+            | Note::SparedWaiter { .. }
+            | Note::LockStuck(..)
+            | Note::Restored(_)
+            | Note::LostUpdates(_)
+            | Note::WaiterRetries(_)
+            | Note::IgnoredDenial(_)
+            | Note::Retry(..)
+            | Note::Rejections(_)
+            | Note::FencingGap
+            | Note::Protected
+            | Note::LuckyPool
+            | Note::ConcurrentWork(_)
+            | Note::RecurringMisses
+            | Note::MissedJobs(_)
+            | Note::Stepdown(_)
+            | Note::NoCandidates
+            | Note::ReusesLock(_)
+            | Note::LeaderChanges(_)
+            | Note::Truncated => return None,
+        })
+    }
+
+    /// Returns all that the note states.
+    fn topics(&self) -> Vec<Topic> {
+        let of_causes = |causes: &[Cause]| causes.iter().copied().map(Topic::Cause).collect();
+        let mut topics: Vec<Topic> = match self {
+            Note::Causes(causes) | Note::MaskedFaults(causes) => of_causes(causes),
+            Note::Violation { headline, causes, .. } => {
+                [headline.topics(None), of_causes(causes)].concat()
+            }
+            Note::Downtime(downtime) => of_causes(&downtime.faults),
+            Note::SparedWaiter { .. } => vec![Topic::Luck, Topic::Violation(Property::LateWrite)],
+            _ => Vec::new(),
+        };
+        topics.extend(self.subject());
+        topics
+    }
+}
+
+impl Headline {
+    /// Returns what the headline states. The longest downtime follows the tenure `before_downtime`.
+    pub(super) fn topics(&self, before_downtime: Option<usize>) -> Vec<Topic> {
+        match self {
+            Headline::NoLeader(_) | Headline::NoProgress(_) => {
+                vec![Topic::Downtime(before_downtime)]
+            }
+            Headline::WorkOverlap(_) => vec![Topic::Violation(Property::LeaseOverlap)],
+            _ => Vec::new(),
+        }
+    }
+}
+
+impl Step {
+    /// Returns what the step states. Its chain follows the tenure with the index `tenure`.
+    pub(super) fn topics(&self, tenure: Option<usize>) -> Vec<Topic> {
+        let delay = |cause| Topic::Delay(tenure, cause);
+        let mut topics = match &self.kind {
+            StepKind::Fault(_) => Vec::new(),
+            StepKind::Disruption(_, disruption) => disruption.topics(),
+            StepKind::LockEnd(_, end) => end.topics(&delay),
+            StepKind::LockKept(_, Protection::MinimumHold) => {
+                [settings(&[&schema::HOLD]), vec![delay(DowntimeCause::MinimumHold)]].concat()
+            }
+            StepKind::LockKept(_, Protection::NotRevoked { .. }) => {
+                use DowntimeCause::{Expiry, LateExpiry, NoRelease, SessionGrace};
+                [Expiry, NoRelease, SessionGrace, LateExpiry].map(delay).into()
+            }
+            StepKind::LockStuck(_, Protection::Pool) => settings(&[&schema::POOL]),
+            StepKind::LockStuck(_, Protection::NoExpiry) => settings(&[&schema::LEASE]),
+            StepKind::LockStuck(_, Protection::Renewal | Protection::Leaked) => {
+                settings(&[&schema::RENEW])
+            }
+            StepKind::LockKept(..) | StepKind::LockStuck(..) => Vec::new(),
+            StepKind::Rival(_, Rival::StopsPolling(..)) => {
+                settings(&[&schema::TRIES, &schema::MAX_WAIT])
+            }
+            StepKind::Rival(_, Rival::Takeover(takeover)) => takeover.topics(tenure),
+            StepKind::Rival(..) => Vec::new(),
+            StepKind::Ending(_, ending) => ending.topics(&delay),
+        };
+        if let Some(fault) = self.fault() {
+            topics.extend([Topic::Cause(Cause::Fault(fault)), Topic::FaultEffect]);
+        }
+        topics.extend(self.kind.is_luck().then_some(Topic::Luck));
+        topics
+    }
+}
+
+impl Disruption {
+    fn topics(&self) -> Vec<Topic> {
+        match self {
+            Disruption::Fault { fault, stops_renewals: true, .. }
+                if fault.fault.target.writer().is_some() =>
+            {
+                settings(&[&schema::RENEW])
+            }
+            Disruption::LongWork(_) => settings(&[&schema::WORK, &schema::CLIENT_A]),
+            Disruption::BareMajority => vec![Topic::Assumption(Assumption::BareMajority)],
+            Disruption::Fault { .. } | Disruption::None(_) | Disruption::RestoredLock => Vec::new(),
+        }
+    }
+}
+
+impl LockEnd {
+    fn topics(&self, delay: &dyn Fn(DowntimeCause) -> Topic) -> Vec<Topic> {
+        use schema::{HOLD, LEASE, POOL, RELEASE, RENEW, UNLOCK, WORK};
+        match *self {
+            LockEnd::Expired { cause, timer } => {
+                let mut topics = match cause {
+                    ExpiryCause::FaultPlusWork { could_renew: true, .. }
+                    | ExpiryCause::LateGrant { .. } => settings(&[&RENEW, &WORK]),
+                    ExpiryCause::FaultPlusWork { .. } => settings(&[&WORK]),
+                    ExpiryCause::NotRenewed => {
+                        [settings(&[&RENEW]), vec![Topic::Assumption(Assumption::NoRenewal)]]
+                            .concat()
+                    }
+                    ExpiryCause::WriteInFlight => settings(&[&RENEW]),
+                    ExpiryCause::MinimumHold => {
+                        [settings(&[&HOLD]), vec![delay(DowntimeCause::MinimumHold)]].concat()
+                    }
+                    _ => Vec::new(),
+                };
+                topics.extend(settings(&[&LEASE]));
+                use DowntimeCause::{Expiry, NoRelease, Polling, SessionGrace};
+                topics.extend([Expiry, NoRelease, SessionGrace].map(delay));
+                // A lease that is counted from the end of an outage accounts for the polling.
+                topics.extend(timer.restarted_by.map(|_| delay(Polling)));
+                topics
+            }
+            LockEnd::KeepaliveTimeout => vec![delay(DowntimeCause::Keepalive)],
+            LockEnd::NotReplicated => vec![Topic::Assumption(Assumption::LaggingReplica)],
+            LockEnd::ConnectionReused => settings(&[&POOL]),
+            LockEnd::DeletedBy(_) => settings(&[&RELEASE]),
+            LockEnd::ReleasedEarly => settings(&[&UNLOCK]),
+            LockEnd::HoldOverByClock(_) => settings(&[&HOLD]),
+            _ => Vec::new(),
+        }
+    }
+}
+
+impl Takeover {
+    fn topics(&self, tenure: Option<usize>) -> Vec<Topic> {
+        let delay = match self.delay {
+            Some(TakeoverDelay::LockDelay) => Some(DowntimeCause::LockDelay),
+            Some(TakeoverDelay::Polling) => Some(DowntimeCause::Polling),
+            _ => None,
+        };
+        let has_skew = matches!(self.action, RivalAction::RepeatsJob { skew: Some(_), .. });
+        let topics = [
+            delay.map(|cause| Topic::Delay(tenure, cause)),
+            self.wait.map(|_| Topic::Downtime(tenure)),
+            self.overlaps.then_some(Topic::Violation(Property::LeaseOverlap)),
+            has_skew.then_some(Topic::Cause(Cause::Setting(&schema::STARTS))),
+        ];
+        topics.into_iter().flatten().collect()
+    }
+}
+
+impl Ending {
+    fn topics(&self, delay: &dyn Fn(DowntimeCause) -> Topic) -> Vec<Topic> {
+        let (topic, writer) = match *self {
+            Ending::Overwrite { writer, victim, .. } => {
+                (Some(Topic::LostWrite(victim)), Some(writer))
+            }
+            Ending::Rejection(writer, _) => (Some(Topic::Rejection), Some(writer)),
+            Ending::HarmlessWrite(writer, NearMissReason::LockDelay) => {
+                (Some(delay(DowntimeCause::LockDelay)), Some(writer))
+            }
+            Ending::HarmlessWrite(writer, _) => (None, Some(writer)),
+            Ending::Reacquires(_) => (Some(Topic::Reacquisition), None),
+            Ending::Abort { reason: StopReason::RenewalDeadline, .. } => {
+                (Some(Topic::Cause(Cause::Setting(&schema::DEADLINE))), None)
+            }
+            Ending::Abort { .. }
+            | Ending::Duplicate(_)
+            | Ending::Completes(_)
+            | Ending::Recovers
+            | Ending::KeepsWorking { .. } => (None, None),
+        };
+        let ignores_expiry = writer == Some(WriterState::IgnoresExpiry);
+        let assumption = ignores_expiry.then_some(Topic::Assumption(Assumption::IgnoresExpiry));
+        topic.into_iter().chain(assumption).collect()
+    }
+}
