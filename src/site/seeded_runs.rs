@@ -30,12 +30,14 @@ pub fn json() -> String {
     format!("[\n{}\n]\n", entries.collect::<Vec<_>>().join(",\n"))
 }
 
-/// Returns a run for each service with each workload, cycling through the scenarios, then one
+/// Returns runs for each workload that cover all of its scenarios and all services, then one
 /// for each library, and the [`EXTREME_QUERIES`].
 fn runs() -> impl Iterator<Item = Resolved> {
     let services = WorkloadKind::ALL.iter().flat_map(|&workload| {
-        let scenarios = Scenario::for_workload(workload).into_iter().cycle();
-        ServiceKind::ALL.iter().zip(scenarios).map(move |(&service, scenario)| Params {
+        let scenarios = Scenario::for_workload(workload);
+        let count = scenarios.len().max(ServiceKind::ALL.len());
+        let pairs = ServiceKind::ALL.iter().cycle().zip(scenarios.into_iter().cycle());
+        pairs.take(count).map(move |(&service, scenario)| Params {
             service,
             workload,
             scenario,

@@ -12,9 +12,11 @@ pub fn cells() -> impl Iterator<Item = (ServiceKind, Scenario)> {
         .flat_map(|scenario| ServiceKind::ALL.iter().map(move |&service| (service, scenario)))
 }
 
-/// Returns the scenarios that form the table's rows for a workload.
+/// Returns the scenarios that form the table's rows for a workload. All cells share one duration of
+/// the work, and a single update that short would be over before an outage could affect it.
 pub fn rows(workload: WorkloadKind) -> impl Iterator<Item = Scenario> {
-    Scenario::for_workload(workload).into_iter()
+    let scenarios = Scenario::for_workload(workload).into_iter();
+    scenarios.filter(move |scenario| workload.repeats() || *scenario != Scenario::Outage)
 }
 
 /// Returns the best supported storage check. In order of preference: an idempotency key (for

@@ -184,7 +184,7 @@ keys! {
         "How the service fails in the `outage` scenario: requests hang until the client times out, requests are refused immediately, or the servers restart and lose any state that they had not persisted.",
         |params| params.scenario_uses(&OUTAGE_MODE), params.outage_mode, to_keyword_value(OutageMode::keyword), from_keyword_value(OutageMode::from_keyword);
     RENEW "renew" as "Holder renews its lease": ValueKind::Choice(RenewalChoice::KEYWORDS),
-        "Whether clients renew their lease while they work. `auto` follows the service’s standard client library. With `work`, a client stops renewing when it sends its write. In the `delay` scenario, `auto` does the same.",
+        "Whether clients renew their lease while they work. `auto` follows the service’s standard client library. With `work`, a client stops renewing when it sends its write. In the `delay` scenario, `auto` does the same. If A works throughout a partition, it renews unless this is `off`.",
         |params| releases_after_write(params) && params.profile().expires(), params.renew, to_keyword_value(RenewalChoice::keyword), from_keyword_value(RenewalChoice::from_keyword);
     CHECK "check" as "Clients check their lease before writing": ValueKind::Switch, "Whether clients check their lease immediately before they write.",
         always_relevant, params.check, Value::Switch, Value::switch;
@@ -192,7 +192,7 @@ keys! {
         always_relevant, params.abort_on_lease_loss, Value::Switch, Value::switch;
     RETRY_WORK "retry-work" as "Clients retry if they could not write": ValueKind::Switch, "Whether clients retry (at most twice) if they finish without a confirmed write. A leader that has stepped down campaigns again, any number of times.",
         |params| !is_scheduled(params), params.retry_work, Value::Switch, Value::switch;
-    WORK "work" as "Work": ValueKind::Seconds(ranges::WORK), "How long clients work between the read and the write, in seconds. For a leader, the minimum is 0.1.",
+    WORK "work" as "Work": ValueKind::Seconds(ranges::WORK), "How long clients work between the read and the write, in seconds. For a leader, the minimum is 0.1. In the `overrun` scenario, A works for `pause` instead. It also does so for a single update in the `partition` scenario, unless `work` differs from its default.",
         always_relevant, params.work, Value::Duration, Value::duration;
     EVERY "every" as "Job period": ValueKind::Seconds(ranges::EVERY), "The time between two scheduled runs of a job, in seconds.",
         is_scheduled, params.every, Value::Duration, Value::duration;
@@ -227,7 +227,7 @@ keys! {
     CLIENT_A "client-a" as "Client A’s behavior": ValueKind::Choice(ClientABehavior::KEYWORDS),
         "How client A behaves in the `custom` scenario. With `same`, it behaves like the other clients. With `checks`, it checks its lease before writing. With `works`, its work takes as long as `pause`. With `renews`, it works that long and also renews its lease.",
         |params| params.scenario_uses(&CLIENT_A), params.client_a, to_keyword_value(ClientABehavior::keyword), from_keyword_value(ClientABehavior::from_keyword);
-    STARTS "starts" as "Clients request the lock": ValueKind::Starts, "When each client first requests the lock, in seconds.",
+    STARTS "starts" as "Clients request the lock": ValueKind::Starts, "When each client first requests the lock, in seconds. In the `late` scenario, B starts `pause` after A instead.",
         always_relevant, params.starts, Value::Starts, Value::starts;
     TICK "tick" as "ZooKeeper’s tick": ValueKind::Seconds(ranges::TICK), "ZooKeeper’s `tickTime`, in seconds.",
         |params| params.has_option(ServiceOption::Tick), params.tick, Value::Duration, Value::duration;

@@ -25,7 +25,7 @@ fn invalid_library_settings_are_reported_and_proposal_fixes_them() {
         ("service=kubernetes&workload=leader&deadline=9", "less than LeaseDuration (5 s)"),
         ("library=client-go&interval=9", "1.2 times RetryPeriod"),
         ("library=shedlock&hold=20m", "not exceed lockAtMostFor"),
-        ("library=shedlock&lease=20&renew=on", "must be at least 30 s"),
+        ("library=shedlock&lease=20&renew=on", "at least KeepAliveLockProvider’s minimum (30 s)"),
         ("library=patroni&lease=25", "at least loop_wait + 2 × retry_timeout (30 s)"),
     ] {
         assert_eq!(parse_query(query).print(), query);

@@ -149,10 +149,12 @@ const PARTITION: ScenarioSpec = ScenarioSpec {
         [partition.with_start(during_work(setup))].into()
     },
     pause: Some(PauseMeaning::Partition),
-    // A single short update would finish before the partition had any effect.
+    // An update of the default duration would finish before the partition had any effect.
     client_a: |params| {
-        if params.workload.repeats() {
+        if params.workload.repeats() || params.work != Params::default().work {
             ClientABehavior::Normal
+        } else if params.renew == RenewalChoice::Off {
+            ClientABehavior::LongWork
         } else {
             ClientABehavior::LongWorkWithRenewal
         }
@@ -207,7 +209,10 @@ const OUTAGE: ScenarioSpec = ScenarioSpec {
         OutageMode::Hang | OutageMode::Refuse => vec![&schema::OUTAGE_MODE],
         OutageMode::LoseState => vec![&schema::OUTAGE_MODE, &schema::RESTART],
     },
-    menus: &[MenuEntry { preset: outage_of_leader, ..leader(0) }],
+    menus: &[
+        MenuEntry { preset: outage_of_update, ..update(9) },
+        MenuEntry { preset: outage_of_leader, ..leader(0) },
+    ],
     ..PLAIN
 };
 
@@ -313,6 +318,14 @@ fn bare_majority_faults(profile: &ServiceProfile, fault: impl Fn(Target) -> Faul
 /// for choosing it.
 fn with_timing(defaults: Params, query: &str) -> Params {
     if defaults.library.is_some() { defaults } else { Query::parse_unresolved(query).0.params }
+}
+
+/// Lets the work outlast the outage, which would otherwise meet only the release. Holders renew, so
+/// that the long work alone does not cost them the lock.
+fn outage_of_update(defaults: Params) -> Params {
+    let needs_renewal = defaults.profile().expires() && !defaults.profile().library_renews;
+    let renew = if needs_renewal { RenewalChoice::On } else { defaults.renew };
+    Params { work: defaults.pause * 3 / 2, renew, ..defaults }
 }
 
 fn outage_of_leader(defaults: Params) -> Params {

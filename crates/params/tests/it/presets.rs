@@ -1,9 +1,11 @@
 //! Switching between services, workloads and scenarios.
 
+use locksim_model::activity::Activity;
 use locksim_model::{ServiceKind, WorkloadKind};
+use locksim_params::library::LibrarySpec;
 use locksim_params::presets::{ChoiceTracker, UserChoice};
-use locksim_params::{Query, Scenario, schema};
-use locksim_test_support::query_string;
+use locksim_params::{Params, Query, Scenario, schema};
+use locksim_test_support::{A, query_string, run_query};
 
 fn query_after(start: &str, choices: &[UserChoice]) -> String {
     let mut tracker = ChoiceTracker::default();
@@ -42,4 +44,24 @@ fn switching_drops_preset_values_and_keeps_user_values() {
         ),
         ""
     );
+}
+
+#[test]
+fn outage_from_the_menu_meets_a_holder_at_work() {
+    let services = ServiceKind::ALL.iter().map(|&service| {
+        let choices = [UserChoice::Service(service), UserChoice::Workload(WorkloadKind::Update)];
+        query_after("", &choices)
+    });
+    let libraries = LibrarySpec::all().map(|library| library.id.default_params());
+    let libraries = libraries.filter(|params| !params.workload.is_scheduled());
+    for start in services.chain(libraries.map(|params| query_string(&params))) {
+        let query = query_after(&start, &[UserChoice::Scenario(Scenario::Outage)]);
+        let trace = run_query(&query);
+        let outage = trace.causes.faults[0].span;
+        let activity = trace.causes.activity_before(A, outage.from + outage.duration() / 4);
+        let at_work = [Activity::Reading, Activity::Working, Activity::Writing];
+        assert!(activity.is_some_and(|own| at_work.contains(&own.activity)), "{query}");
+        assert_eq!(query_after(&query, &[UserChoice::Scenario(Scenario::Pause)]), start);
+    }
+    assert_eq!(run_query("scenario=outage").params().work, Params::default().work);
 }

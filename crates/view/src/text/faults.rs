@@ -109,6 +109,11 @@ pub fn start_clause(start: Start) -> String {
 
 /// Describes a fault in the present tense: "A pauses for 8 s".
 pub fn fault_clause(fault: &Fault, setup: &Setup) -> String {
+    fault_clause_with(fault, setup, backend_name(setup.service.kind()))
+}
+
+/// Describes a fault like [`fault_clause`]. If it hits the whole service, the subject is `service`.
+pub(super) fn fault_clause_with(fault: &Fault, setup: &Setup, service: &str) -> String {
     let backend = backend_name(setup.service.kind());
     let amount = fault.extent.amount().map(format_exact).unwrap_or_default();
     let duration = match fault.extent {
@@ -120,7 +125,8 @@ pub fn fault_clause(fault: &Fault, setup: &Setup) -> String {
         Target::Client(client) | Target::Connection(client, _) => client.to_string(),
         Target::Message(client, route) => route_name(client, route, setup),
         Target::Server(server) if setup.servers() > 1 => server_name(server, setup),
-        Target::Server(_) | Target::Service => backend.into(),
+        Target::Server(_) => backend.into(),
+        Target::Service => service.into(),
     };
     match fault.kind {
         FaultKind::Pause => format!("{subject} pauses{duration}"),

@@ -3,7 +3,7 @@
 
 use locksim_model::protocol::{ReleaseMode, RenewMode};
 use locksim_model::{
-    JobTrigger, OutageMode, ReleaseTiming, ServiceKind, StorageCheckKind, WorkloadKind,
+    ClientId, JobTrigger, OutageMode, ReleaseTiming, ServiceKind, StorageCheckKind, WorkloadKind,
 };
 use locksim_params::schema::name;
 use locksim_params::{
@@ -24,6 +24,7 @@ pub fn format_value(key: &Key, run: &Resolved) -> String {
         (name::LEASE, Value::Duration(_)) => {
             format_exact(run.params().lease) + &granted_lease_suffix(run)
         }
+        (name::WORK, _) => format_exact(run.setup().clients[ClientId::B].work),
         (name::LATENCY | name::JITTER | name::RETRY | name::LAG, _) => printed + " ms",
         (name::SLEW, _) => printed + " ppm",
         (_, Value::Duration(duration)) => format_exact(duration),
@@ -32,8 +33,10 @@ pub fn format_value(key: &Key, run: &Resolved) -> String {
             list.iter().map(faults::print_fault).collect::<Vec<String>>().join(", ")
         }
         (_, Value::FaultStart(start)) => start.map_or(printed, start_clause),
-        (_, Value::Starts(starts)) => {
-            let start = |client| format!("{client} at {}", format_instant(starts.get(client)));
+        (_, Value::Starts(_)) => {
+            let start = |client| {
+                format!("{client} at {}", format_instant(run.setup().clients[client].start))
+            };
             run.setup().client_ids().map(start).collect::<Vec<String>>().join(", ")
         }
         (key, Value::Keyword(keyword)) => choice_label(key, keyword).into(),
@@ -44,10 +47,14 @@ pub fn format_value(key: &Key, run: &Resolved) -> String {
 /// Describes a non-default setting as a sentence without the final period.
 pub fn describe_setting(key: &Key, run: &Resolved) -> String {
     let (params, value) = (run.params(), format_value(key, run));
+    let [a, b] = [ClientId::A, ClientId::B].map(|client| run.setup().clients[client]);
     let fixed = match key.name {
         name::RENEW => match params.renew {
             RenewalChoice::Auto => "Holders use the library’s default renewal",
             RenewalChoice::On => "Holders renew their lease",
+            RenewalChoice::Off if a.renewal != b.renewal => {
+                "Other clients do not renew their lease"
+            }
             RenewalChoice::Off => "Holders do not renew their lease",
             RenewalChoice::DuringWork => "Holders renew their lease until they write",
         },
@@ -83,6 +90,7 @@ pub fn describe_setting(key: &Key, run: &Resolved) -> String {
         },
         name::MAX_WAIT => return format!("Clients wait for the lock for up to {value}"),
         name::RENEW_THRESHOLD => return format!("Holders renew when {value} of the lease is left"),
+        name::WORK if a.work != b.work => return format!("Other clients work for {value}"),
         name::WORK => return format!("The work takes {value}"),
         name::HOLD => return format!("Holders keep the lock for at least {value}"),
         name::INTERVAL => return format!("The renewal interval is {value}"),

@@ -4,18 +4,19 @@
 use locksim_analysis::Run;
 use locksim_analysis::sort::CompactSort as _;
 use locksim_model::{
-    ClientId, Duration, Extent, Fault, OutageMode, Setup, Start, StorageCheckKind, Target, Time,
-    WorkloadKind,
+    AbortPolicy, ClientId, Duration, Extent, Fault, OutageMode, ServiceKind, Setup, Start,
+    StorageCheckKind, Target, Time, WorkloadKind,
 };
 use locksim_params::presets::service_defaults;
 use locksim_params::schema::{
-    CHECK, FENCE_READS, LAG, OUTAGE_MODE, PAUSE, PAUSE_AT, RELEASE, RENEW, RETRY_WORK, STARTS, WORK,
+    ABORT, CHECK, FENCE_READS, LAG, OUTAGE_MODE, PAUSE, PAUSE_AT, RELEASE, RENEW, RETRY_WORK,
+    STARTS, WORK,
 };
 use locksim_params::{
     ClientABehavior, Key, Params, PauseMeaning, RenewalChoice, Resolved, Scenario, changed_options,
 };
 
-use super::faults::{fault_clause, start_clause};
+use super::faults::{fault_clause_with, start_clause};
 use super::names::{
     backend_name, join_with_and, nowrap_units, receiver_name, service_name, storage_check_name,
     storage_check_predicate, unsupported_reason,
@@ -113,9 +114,7 @@ pub fn scenario_clause(scenario: Scenario, run: &Resolved) -> String {
         Scenario::Overrun => "A works",
         Scenario::Delay => "A’s write is delayed",
         Scenario::Crash => "A crashes",
-        Scenario::Partition => {
-            return format!("A is partitioned from {}", service_name(params.service));
-        }
+        Scenario::Partition => "A is partitioned from the service",
         Scenario::ClockJump => "a clock jumps ahead",
         Scenario::Failover => "the lock server fails",
         Scenario::Outage => {
@@ -124,7 +123,7 @@ pub fn scenario_clause(scenario: Scenario, run: &Resolved) -> String {
                 OutageMode::Refuse => "refuses requests",
                 OutageMode::LoseState => "restarts and is down",
             };
-            return format!("{} {predicate}", backend_name(params.service));
+            return format!("{} {predicate}", second_mention(params.service));
         }
         Scenario::Hang => "A hangs",
         Scenario::Stop => "A is shut down",
@@ -134,6 +133,12 @@ pub fn scenario_clause(scenario: Scenario, run: &Resolved) -> String {
         Scenario::Custom => return custom_faults_clause(run.setup()),
     }
     .into()
+}
+
+/// Returns what a sentence that has already named `service` calls its servers.
+fn second_mention(service: ServiceKind) -> &'static str {
+    let backend = backend_name(service);
+    if backend == service_name(service) { "the service" } else { backend }
 }
 
 /// Returns whether the summary of a custom scenario starts with how long A works ("A works for 8
@@ -146,7 +151,11 @@ fn starts_with_work(params: &Params) -> bool {
 fn custom_faults_clause(setup: &Setup) -> String {
     let others = setup.faults.iter().filter(|it| !is_permanent_partition(it));
     let clauses =
-        reachable_servers_clause(setup).into_iter().chain(others.map(|it| fault_clause(it, setup)));
+        reachable_servers_clause(setup)
+            .into_iter()
+            .chain(others.map(|fault| {
+                fault_clause_with(fault, setup, second_mention(setup.service.kind()))
+            }));
     let clauses: Vec<String> = clauses.collect();
     if clauses.is_empty() { "nothing fails".into() } else { nowrap_units(&join_with_and(&clauses)) }
 }
@@ -280,6 +289,9 @@ pub fn describe_options_except(run: &Resolved, omitted: &[&Key]) -> String {
     // The scenario's description already includes the outage mode.
     let options = changed_options(run).filter(|key| **key != OUTAGE_MODE && !omitted.contains(key));
     let options = options.filter(|key| **key != RELEASE || run.setup().has_releases());
+    // Curator's latch has a rule of its own.
+    let aborts = run.setup().clients[ClientId::B].abort == AbortPolicy::OnLocalExpiry;
+    let options = options.filter(|key| **key != ABORT || aborts);
     let custom = run.to_custom();
     // The scenario may need a longer lag, which is then an implied setting.
     let options = options.filter(|key| **key != LAG || custom.params().lag == run.params().lag);
@@ -305,6 +317,9 @@ fn describe_implied_settings(run: &Resolved) -> String {
             " Client A works throughout and tries to renew."
         }
         (ClientABehavior::LongWorkWithRenewal, false, false) => " Client A works throughout.",
+        (ClientABehavior::LongWork, ..) if params.pause_meaning() != Some(PauseMeaning::Work) => {
+            " Client A works throughout."
+        }
         (ClientABehavior::LongWorkWithRenewal, true, true) => " Client A renews its lease.",
         (ClientABehavior::ChecksLease, true, _) if !setup.profile().has_lease() => {
             " Client A checks its lock before writing."
@@ -327,7 +342,10 @@ fn describe_implied_settings(run: &Resolved) -> String {
     let reach = reachable_servers_clause(setup)
         .filter(|_| params.scenario != Scenario::Custom)
         .map(|it| format!(" Client {it}."));
-    [Some(job.into()), lag, reach].into_iter().flatten().collect::<Vec<String>>().concat()
+    let work = setup.clients[ClientId::A].work;
+    let min_work = (params.pause_meaning() == Some(PauseMeaning::Work) && work != params.pause)
+        .then(|| format!(" A leader works for at least {}.", format_exact(work)));
+    [Some(job.into()), min_work, lag, reach].into_iter().flatten().collect::<Vec<String>>().concat()
 }
 
 /// Returns the scenario's duration with its preposition, such as " for 8 s". May be empty.

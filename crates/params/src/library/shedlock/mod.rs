@@ -66,7 +66,8 @@ impl Settings {
         vec![
             Rule::new(&HOLD, self.lock_at_least_for, Relation::AtMost, self.lock_at_most_for)
                 .with_bound_name("lockAtMostFor"),
-            Rule::new(&LEASE, renewed_lease, Relation::AtLeast, Duration::from_secs(30)),
+            Rule::new(&LEASE, renewed_lease, Relation::AtLeast, Duration::from_secs(30))
+                .with_bound_name("KeepAliveLockProvider’s minimum"),
         ]
     }
 }

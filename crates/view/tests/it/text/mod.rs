@@ -16,6 +16,7 @@ mod menus;
 mod reported_verdicts;
 mod search;
 mod sentences;
+mod stated_settings;
 mod summary;
 mod table;
 mod verdict;

@@ -17,7 +17,7 @@ fn summary(query: &str) -> String {
 fn summary_states_scenario_then_lease() {
     assert!(summary("").contains("A pauses for 8 s. The lease is 5 s."));
     assert!(summary("scenario=failover").contains("the lock server fails. The lease is 5 s."));
-    assert!(summary("scenario=outage").contains("etcd is down for 8 s. The lease is 5 s."));
+    assert!(summary("scenario=outage").contains("the service is down for 8 s. The lease is 5 s."));
     assert!(summary("service=redis&lease=none").contains("for 8 s. The lock never expires."));
 }
 
