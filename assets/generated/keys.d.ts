@@ -28,7 +28,7 @@ export interface Keys {
   "outage-mode"?: "hang" | "refuse" | "forget";
   /** @deprecated Use `outage-mode`. */
   "down"?: Keys["outage-mode"];
-  /** Whether clients renew their lease while they work. `auto` follows the service’s standard client library. With `work`, a client stops renewing when it sends its write. In the `delay` scenario, `auto` does the same. */
+  /** Whether clients renew their lease while they work. `auto` follows the service’s standard client library. With `work`, a client stops renewing when it sends its write. In the `delay` scenario, `auto` does the same. If A works throughout a partition, it renews unless this is `off`. */
   "renew"?: "auto" | "on" | "off" | "work";
   /** Whether clients check their lease immediately before they write. */
   "check"?: boolean | "on" | "off";
@@ -40,7 +40,7 @@ export interface Keys {
   "retry-work"?: boolean | "on" | "off";
   /** @deprecated Use `retry-work`. */
   "again"?: Keys["retry-work"];
-  /** How long clients work between the read and the write, in seconds. For a leader, the minimum is 0.1. */
+  /** How long clients work between the read and the write, in seconds. For a leader, the minimum is 0.1. In the `overrun` scenario, A works for `pause` instead. It also does so for a single update in the `partition` scenario, unless `work` differs from its default. */
   "work"?: string | number;
   /** The time between two scheduled runs of a job, in seconds. */
   "every"?: string | number;
@@ -74,7 +74,7 @@ export interface Keys {
   "client-a"?: "same" | "checks" | "works" | "renews";
   /** @deprecated Use `client-a`. */
   "job"?: Keys["client-a"];
-  /** When each client first requests the lock, in seconds. */
+  /** When each client first requests the lock, in seconds. In the `late` scenario, B starts `pause` after A instead. */
   "starts"?: string | number;
   /** ZooKeeper’s `tickTime`, in seconds. */
   "tick"?: string | number;

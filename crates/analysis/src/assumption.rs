@@ -3,12 +3,14 @@
 mod limits;
 
 pub use limits::{Condition, LimitKind};
+use locksim_model::activity::{Activity, Blocker};
+use locksim_model::causes::ActivitySpan;
 use locksim_model::engine::StepBudget;
-use locksim_model::event::MessageTopic;
+use locksim_model::event::{LockEndReason, MessageTopic};
 use locksim_model::fact::MessageFate;
 use locksim_model::protocol::{ClientRules, RenewalRetry};
 use locksim_model::{
-    AbortPolicy, ClientId, Duration, EventKind, Fault, FaultKind, JobTrigger, Outcome,
+    AbortPolicy, ClientId, Duration, Fault, FaultKind, JobTrigger, OutageMode, Outcome,
     OutcomeClass, RenewalPolicy, ServiceKind, Setup,
 };
 use locksim_params::library::LibraryId;
@@ -16,8 +18,7 @@ use locksim_params::{Params, RenewalChoice, Resolved, Scenario, schema};
 
 use crate::run::{ClientAttempt, Run};
 
-/// A choice of a scenario or of the model that can decide an outcome, or that departs from the real
-/// service or library.
+/// A choice of a scenario or of the model that can decide an outcome.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Assumption {
     /// Client A works for longer than its lease, and nothing renews the lease.
@@ -40,6 +41,10 @@ pub enum Assumption {
     FullGracePeriod,
     /// The application retries, because ShedLock never waits for a lock.
     OwnRetryLoop,
+    /// The session is created with a lock-delay of zero, which Consul's Go client cannot request.
+    ZeroLockDelay,
+    /// The application stops its work when the lock is lost, although `abort` is off.
+    OwnAbort,
     /// The application calls Consul's `Lock()` again after an error.
     RetriesAfterError,
     /// The application stops its leader, because the library reports no lost lock.
@@ -108,8 +113,8 @@ impl Assumption {
         }
     }
 
-    /// Returns the assumptions that take effect in a run, and either decide its outcome or depart from
-    /// the real service or library. The result is invalid if the reruns exhaust `budget`.
+    /// Returns the assumptions that take effect in a run and matter to its outcome. The result is invalid
+    /// if the reruns exhaust `budget`.
     pub fn of_run(run: &Run, budget: &StepBudget) -> Vec<Assumption> {
         use Assumption::*;
         let (setup, rules) = (run.setup(), run.setup().client_rules);
@@ -119,6 +124,8 @@ impl Assumption {
             NoRestart,
             FullGracePeriod,
             OwnRetryLoop,
+            ZeroLockDelay,
+            OwnAbort,
             RetriesAfterError,
             NoLeaseTimer,
             OwnLeaseTimer,
@@ -138,15 +145,31 @@ impl Assumption {
         all
     }
 
-    /// Returns whether the assumption departs from reality or decides the outcome of a run.
+    /// Returns whether no real client meets the assumption, so that a good outcome means nothing.
+    pub fn is_unrealistic(self) -> bool {
+        matches!(self, Assumption::StretchedTimeout(_))
+    }
+
+    /// Returns whether the run would end differently without the assumption. If the model has no
+    /// alternative to it, that is taken for granted.
     fn matters(self, run: &Run, budget: &StepBudget) -> bool {
-        let Some(other) = self.removed_from(&run.resolved) else { return true };
-        let rerun = || Outcome::with_budget(&other, budget).class();
-        match self {
-            // A healthy client does not do this.
-            Assumption::RenewsUntilWrite => true,
-            Assumption::AlignedTimers => rerun() == OutcomeClass::Duplicated,
-            _ => other != *run.setup() && rerun() != run.trace.outcome.class(),
+        use Assumption::*;
+        let outcome = &run.trace.outcome;
+        let rerun = |other: Setup| Outcome::with_budget(&other, budget).class();
+        match (self, self.removed_from(&run.resolved)) {
+            (AlignedTimers, Some(other)) => rerun(other) == OutcomeClass::Duplicated,
+            (RenewsUntilWrite, _) if run.first_attempt(ClientId::A).lease_expired_at.is_some() => {
+                true
+            }
+            (_, Some(other)) => other != *run.setup() && rerun(other) != outcome.class(),
+            (ImmediatePromotion, None) => {
+                run.tenures.iter().any(|tenure| tenure.ending_fault().is_some())
+            }
+            // Reality is worse than these, which changes nothing once the damage is done.
+            (OwnLeaseTimer | UnshiftedTimer, None) => {
+                outcome.lost_updates + outcome.duplicates == 0
+            }
+            (_, None) => true,
         }
     }
 
@@ -167,6 +190,18 @@ impl Assumption {
                 });
             }
             (LaggingReplica, _) => return edit(|params| params.lag = Duration::ZERO),
+            (OwnRetryLoop, _) => return edit(|params| params.tries = Some(1)),
+            (OwnAbort, _) => setup.renewal_abort = run.setup_without_library().renewal_abort,
+            (NoRestart, _) => {
+                setup.faults = setup.faults.filter_map(|_, fault| {
+                    let is_outage = OutageMode::from_kind(fault.kind).is_some();
+                    Some(if is_outage {
+                        Fault { kind: FaultKind::StateLossOutage, ..fault }
+                    } else {
+                        fault
+                    })
+                })
+            }
             (BareMajority, _) => {
                 setup.faults =
                     setup.faults.filter_map(|_, fault| (!hides_server(&fault)).then_some(fault))
@@ -193,7 +228,7 @@ impl Assumption {
                 _,
             ) => {}
             (
-                ImmediatePromotion | NoRestart | FullGracePeriod | OwnRetryLoop | RetriesAfterError
+                ImmediatePromotion | FullGracePeriod | ZeroLockDelay | RetriesAfterError
                 | OwnLeaseTimer | NoLeaseTimer | StretchedTimeout(_) | EarlyDeadline(_)
                 | CommandStops | DatabaseStops | UnshiftedTimer | Condition(_),
                 _,
@@ -202,7 +237,8 @@ impl Assumption {
         Some(setup)
     }
 
-    fn takes_effect(self, run: &Run) -> bool {
+    /// Returns whether a run gets to the point at which the assumption applies.
+    pub(crate) fn takes_effect(self, run: &Run) -> bool {
         use Assumption::*;
         use FaultKind::{
             ClockJump, Crash, Failover, Outage, Pause, RefusingOutage, SplitBrain, StateLossOutage,
@@ -230,6 +266,7 @@ impl Assumption {
             .failed_messages
             .iter()
             .filter(|streak| streak.header.topic == MessageTopic::Renewal);
+
         // A single update runs in the client's own process, so only jobs and leaders have children.
         let halts_parent = || run.is_recurring() && hits_holder(&[Crash, Pause]);
         match self {
@@ -258,33 +295,32 @@ impl Assumption {
             EarlyDeadline(margin) => !margin.is_zero() && !causes.abandoned_renewals.is_empty(),
             OwnRetryLoop => {
                 service == ServiceKind::ShedLock
-                    && run
-                        .trace
-                        .events
-                        .iter()
-                        .any(|event| matches!(event.kind, EventKind::AcquireFailed { .. }))
+                    && !run.is_recurring()
+                    && !causes.denials.is_empty()
             }
+            ZeroLockDelay => {
+                service == ServiceKind::Consul
+                    && setup.profile().lock_delay().is_zero()
+                    && run.tenures.iter().any(|tenure| {
+                        tenure.end_reason.is_some_and(|reason| reason != LockEndReason::Released)
+                    })
+            }
+            OwnAbort => !run.workload().is_leader() && run.has_aborting_holder(),
             RetriesAfterError => {
+                let is_refused = |own: &ActivitySpan| {
+                    own.activity == Activity::Waiting(Blocker::Outage)
+                        && own.fault.is_some_and(|id| {
+                            [RefusingOutage, StateLossOutage].contains(&causes[id].fault.kind)
+                        })
+                };
                 service == ServiceKind::Consul
                     && waits
-                    && faults(&[RefusingOutage, StateLossOutage]).any(|outage| {
-                        let waits_in = |attempt: &ClientAttempt| {
-                            attempt.requested_at.is_some_and(|from| {
-                                outage.overlaps(
-                                    from,
-                                    attempt.acquired_at.unwrap_or(attempt.finished_at),
-                                )
-                            })
-                        };
-                        run.attempts().any(waits_in)
-                    })
+                    && causes.activities.iter().flatten().any(is_refused)
             }
             OwnLeaseTimer => {
                 run.workload().is_leader()
                     && run.params().needs_own_lease_timer()
-                    && run
-                        .attempts()
-                        .any(|attempt| attempt.acquired_at.and(attempt.aborted).is_some())
+                    && run.has_aborting_holder()
             }
             NoLeaseTimer => {
                 setup.has_unaware_leaders()

@@ -37,6 +37,8 @@ pub enum Repetition {
         count: usize,
         /// Whether their results vary. Otherwise, all have that of the update before them.
         varies: bool,
+        /// How many of them overwrite data that the leader has not read.
+        overwrites: usize,
     },
     /// Consecutive campaigns by a standby that end without the lock, as the previous one did.
     Campaigns {
@@ -219,20 +221,26 @@ impl RepetitionIndex {
                     if write.client == me =>
                 {
                     update.push(index);
+                    let is_stale = write.base_version < tracker.version();
                     let result = (
                         discriminant(&event.kind),
                         tracker.is_late(me),
                         tracker.holds(me),
-                        write.base_version < tracker.version(),
+                        is_stale,
                     );
                     let is_same = previous.replace(result) == Some(result);
                     if is_same || described.iter().filter(|other| **other == result).count() >= 2 {
-                        let (first, count, varies) = current.get_or_insert((update[0], 0, false));
+                        let (first, count, varies, overwrites) =
+                            current.get_or_insert((update[0], 0, false, 0));
                         (*count, *varies) = (*count + 1, *varies || !is_same);
+                        *overwrites += usize::from(
+                            is_stale && matches!(event.kind, EventKind::WriteAccepted { .. }),
+                        );
                         self.repetitions[*first] = Some(Repetition::Updates {
                             client: me,
                             count: *count,
                             varies: *varies,
+                            overwrites: *overwrites,
                         });
                         update.iter().for_each(|&event| self.is_repeat[event] = true);
                     } else {

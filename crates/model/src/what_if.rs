@@ -1,108 +1,38 @@
-//! What-if runs, which change one rule of a setup to show what that rule costs or prevents.
+//! What-if runs, which show what a fault or a rule costs or prevents.
 
 use super::budget::StepBudget;
-use super::node::ClientId;
 use super::outcome::{Outcome, RunEnd, RunEndReason};
 use super::outcome_tracker::OutcomeTracker;
 use super::protocol::{ClientRules, LockOptions, Protocol, RenewalRetry};
-use super::service::ServiceProfile;
 use super::setup::{AbortPolicy, ClientSetup, Setup};
 use super::time::{Duration, Time};
 use super::world::World;
 
-/// How many times more often waiters poll under [`WhatIf::EagerWaiters`].
-const EAGER_POLL_FACTOR: u64 = 20;
-
-/// A hypothetical change to the rules of a run. No real service supports all of these changes.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum WhatIf {
-    /// A client releases its lock when it shuts down.
-    ReleaseOnShutdown,
-    /// A session expires with its lease, without a grace period.
-    NoGracePeriod,
-    /// The lock is available immediately after its holder fails, without a lock-delay.
-    NoLockDelay,
-    /// The server drops an unresponsive host immediately.
-    NoKeepalive,
-    /// A client releases the lock without waiting for a minimum hold time.
-    NoMinHold,
-    /// A waiter notices almost immediately that the lock is free.
-    EagerWaiters,
-    /// A holder keeps working until the service reports that its lock is lost.
-    NoEarlyAbort,
-}
-
-impl WhatIf {
-    /// Returns the initial world with this change applied, or `None` if the change does not affect
-    /// `setup`.
-    pub fn build_world(self, setup: Setup) -> Option<World> {
-        let profile = self.apply_to_profile(setup.profile());
-        let (changed, options) = (self.apply_to_setup(setup), setup.lock_options(ClientId::A));
-        let has_effect = changed != setup
-            || profile != setup.profile()
-            || self.apply_to_options(options) != options;
-        has_effect
-            .then(|| World::with_rules(changed, profile, |options| self.apply_to_options(options)))
-    }
-
-    fn apply_to_setup(self, mut setup: Setup) -> Setup {
-        match self {
-            WhatIf::ReleaseOnShutdown => setup.releases_at_shutdown = true,
-            WhatIf::NoMinHold => setup.workload = setup.workload.without_min_hold(),
-            WhatIf::NoEarlyAbort => {
-                let abort = AbortPolicy::OnLockLost;
-                setup = setup.map_clients(|_, it| ClientSetup { checks_lease: false, abort, ..it });
-                setup.renewal_abort = setup.renewal_abort.min(abort);
-                match &mut setup.client_rules {
-                    ClientRules::Sessions(rules) => rules.suspends_leadership = false,
-                    ClientRules::Keys(rules)
-                        if rules.renewal_retry == RenewalRetry::UntilExpiry =>
-                    {
-                        rules.renewal_retry = RenewalRetry::OnTimeout
-                    }
-                    ClientRules::Keys(_) | ClientRules::Standard => {}
-                }
-            }
-            WhatIf::NoGracePeriod
-            | WhatIf::NoLockDelay
-            | WhatIf::NoKeepalive
-            | WhatIf::EagerWaiters => {}
-        }
-        setup
-    }
-
-    fn apply_to_profile(self, mut profile: ServiceProfile) -> ServiceProfile {
-        match (self, &mut profile.protocol) {
-            (WhatIf::NoGracePeriod, Protocol::Sessions(rules)) => {
-                rules.grace_period = Duration::ZERO
-            }
-            (WhatIf::NoLockDelay, Protocol::Sessions(rules)) => rules.lock_delay = Duration::ZERO,
-            (WhatIf::NoKeepalive, Protocol::Connection(rules)) => rules.keepalive = Duration::ZERO,
-            (WhatIf::EagerWaiters, Protocol::Sessions(rules)) => {
-                rules.lock_delay_retry_interval = Duration::ZERO
-            }
-            (WhatIf::EagerWaiters, Protocol::Keys(rules)) => {
-                rules.polling.retry_delay = rules.polling.retry_delay / EAGER_POLL_FACTOR
-            }
-            (WhatIf::EagerWaiters, Protocol::Record(rules)) => {
-                rules.polls_per_interval = EAGER_POLL_FACTOR
-            }
-            (WhatIf::NoEarlyAbort, Protocol::Sessions(rules)) => rules.error_retry_window = None,
-            _ => {}
-        }
-        profile
-    }
-
-    fn apply_to_options(self, options: LockOptions) -> LockOptions {
-        if self == WhatIf::NoEarlyAbort {
-            LockOptions { renewal_deadline: Some(Duration::FOREVER), ..options }
-        } else {
-            options
-        }
-    }
-}
-
 impl World {
+    /// Creates the initial world for `setup`, except that a holder keeps working until the service
+    /// reports that its lock is lost. No setting of a real library does that.
+    pub fn without_early_abort(setup: &Setup) -> World {
+        let abort = AbortPolicy::OnLockLost;
+        let mut setup =
+            setup.map_clients(|_, client| ClientSetup { checks_lease: false, abort, ..client });
+        setup.renewal_abort = setup.renewal_abort.min(abort);
+        match &mut setup.client_rules {
+            ClientRules::Sessions(rules) => rules.suspends_leadership = false,
+            ClientRules::Keys(rules) if rules.renewal_retry == RenewalRetry::UntilExpiry => {
+                rules.renewal_retry = RenewalRetry::OnTimeout
+            }
+            ClientRules::Keys(_) | ClientRules::Standard => {}
+        }
+        let mut profile = setup.profile();
+        if let Protocol::Sessions(rules) = &mut profile.protocol {
+            rules.error_retry_window = None;
+        }
+        World::with_rules(setup, profile, |options| LockOptions {
+            renewal_deadline: Some(Duration::FOREVER),
+            ..options
+        })
+    }
+
     /// Runs until `until`, or until the run ends if that is sooner, and returns the outcome so far.
     /// The world must be in its initial state.
     pub fn outcome_at(mut self, until: Time, budget: &StepBudget) -> Outcome {

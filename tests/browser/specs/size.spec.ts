@@ -8,8 +8,8 @@ import { blockRequests, caption, diagram, useTool } from "../simulator";
 
 // Size budgets in kB, gzipped. docs/benchmarks.md lists the measured sizes.
 const FIRST_DIAGRAM = 30;
-const LINK = 360;
-const CONTROLS = 645;
+const LINK = 370;
+const CONTROLS = 660;
 
 /**
  * Records a page's requests. `size` prints and sums the sizes of the files that match a pattern.

@@ -1,15 +1,19 @@
 //! What fails to happen in a run, and therefore has no event.
 
+use locksim_model::activity::Blocker;
 use locksim_model::causes::FailedMessages;
 use locksim_model::event::{LockEndReason, MessageTopic, Period};
 use locksim_model::fact::MessageFate;
-use locksim_model::{ClientId, EventKind, Route, RunEndReason, Time};
+use locksim_model::{ClientId, Duration, EventKind, Interval, Route, RunEndReason, Time};
 
 use crate::run::Run;
 use crate::sort::CompactSort as _;
 
 /// The number of streaks of missed jobs that the log reports, apart from the longest.
 const MAX_MISSED_STREAKS: usize = 2;
+
+/// The shortest time that the log reports for which a ready lock waits for a client.
+const MIN_REPORTED_WAIT: Duration = Duration::from_secs(1);
 
 /// Something that fails to happen, and its place in the log.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -29,6 +33,10 @@ pub enum OmissionKind {
     Messages(FailedMessages),
     /// This client's library does not report that its renewal was denied.
     LossReport(ClientId),
+    /// The lock is ready for a waiter, whose last request hangs until this time.
+    HungRequest(ClientId, Time),
+    /// The lock is ready for a waiter, which does not ask before this time.
+    NextPoll(ClientId, Time),
     /// No email arrives for some jobs in a row.
     Jobs {
         /// The first missed job.
@@ -38,7 +46,7 @@ pub enum OmissionKind {
     },
 }
 
-/// Returns the failed renewals, failed releases and missed jobs of a run, in order. A fault is reported
+/// Returns the failed renewals, failed releases, slow takeovers and missed jobs of a run, in order. A fault is reported
 /// once for each client and topic.
 pub fn omissions(run: &Run) -> Vec<Omission> {
     let mut streaks: Vec<FailedMessages> = Vec::new();
@@ -66,6 +74,7 @@ pub fn omissions(run: &Run) -> Vec<Omission> {
         at: denial.at,
         kind: OmissionKind::LossReport(denial.client),
     }));
+    all.extend(slow_takeovers(run));
     let (events, longest) = (&run.trace.events, run.longest_missed_streak());
     let missed = run.jobs.split(|job| !job.is_missed).filter(|jobs| !jobs.is_empty()).enumerate();
     for (_, jobs) in missed.filter(|(index, jobs)| *index < MAX_MISSED_STREAKS || *jobs == longest)
@@ -84,6 +93,31 @@ pub fn omissions(run: &Run) -> Vec<Omission> {
     }
     all.compact_sort_by_key(|omission| (omission.next_event, omission.at));
     all
+}
+
+/// Returns the longest hung request and the longest sleep with which a waiter lets a ready lock wait.
+fn slow_takeovers(run: &Run) -> impl Iterator<Item = Omission> {
+    let longest = move |wanted: Blocker| {
+        let waits = run.setup().client_ids().flat_map(|client| {
+            run.waits(client, Interval { from: Time::ZERO, to: run.trace.end })
+                .map(move |(blocker, wait)| (client, blocker, wait.span))
+        });
+        let slow = waits.filter(|(_, blocker, span)| {
+            *blocker == wanted && span.duration() >= MIN_REPORTED_WAIT && span.to < run.trace.end
+        });
+        let (client, _, span) = slow.max_by_key(|(.., span)| span.duration())?;
+        let kind = if wanted == Blocker::HungRequest {
+            OmissionKind::HungRequest
+        } else {
+            OmissionKind::NextPoll
+        };
+        let next_event = run.trace.events.partition_point(|event| event.at <= span.from);
+        Some(Omission { next_event, at: span.from, kind: kind(client, span.to) })
+    };
+    [Blocker::HungRequest, Blocker::NextPoll]
+        .into_iter()
+        .filter(|_| !run.workload().is_scheduled())
+        .filter_map(longest)
 }
 
 /// Returns whether a streak bears on a lock, and says more than the event of its fault does.

@@ -237,10 +237,6 @@ impl<'a> ChainBuilder<'a> {
         let next = next.or_else(|| {
             successors.min_by_key(|other| other.tenure).filter(|other| other.period == period)
         });
-        let downtime = self.downtime.filter(|_| {
-            !run.trace.outcome.is_unsafe()
-                && !lock.as_ref().is_some_and(|step| step.kind.is_expiry_after_outage())
-        });
         let rival = match next {
             Some(next) => {
                 let (ending, rejection) = (ending.as_ref(), self.own_rejection(holder.attempt));
@@ -251,11 +247,13 @@ impl<'a> ChainBuilder<'a> {
                     )
                 };
                 let conflict = ending.filter(collides).or(rejection.as_ref());
-                Succession { run, holder: &holder, next, ending, conflict, downtime }.step()
+                Succession { run, holder: &holder, next, ending, conflict, downtime: self.downtime }
+                    .step()
             }
             None => rival::skip(run, holder.tenure.event, Missed::None, |skipped| {
                 Some(skipped) == period
-            }),
+            })
+            .or_else(|| rival::leads_again(run, &holder, self.downtime)),
         };
         let repeats_job = rival.as_ref().is_some_and(|step| {
             matches!(
@@ -460,16 +458,29 @@ impl<'a> ChainBuilder<'a> {
         {
             let holder = self.holder(index);
             let Fate { disruption, mut lock } = holder.fate();
+            if let Some(late) = run.writes_of(holder.attempt).find(|write| !write.has_lock) {
+                let ending = ending::harmless_write(run, late);
+                return Some(Chain::new(
+                    [disruption, Some(gives_up), lock, Some(ending)],
+                    Some(index),
+                ));
+            }
             let completion = self.completion(&holder, &mut lock);
             let earlier = [disruption, lock, completion]
                 .map(|step| step.filter(|step| step.event < gives_up.event));
-            return Some(Chain::new(earlier.into_iter().chain([Some(gives_up)]), Some(index)));
+            let abort = ending::abort(run, holder.attempt);
+            let steps = earlier.into_iter().chain([Some(gives_up), abort]);
+            return Some(Chain::new(steps, Some(index)));
         }
         let grant =
             run.tenures.iter().find(|tenure| tenure.client == waiter.id && tenure.span.from >= at);
-        let unused = grant.map(|tenure| Step {
-            event: tenure.event,
-            kind: StepKind::Rival(waiter.id, Rival::UnusedGrant),
+        let unused = grant.map(|tenure| {
+            let period = run.trace.causes.period_at(waiter.id, tenure.span.from);
+            let is_restarted = period.is_some_and(|period| period.restarted_by.is_some());
+            Step {
+                event: tenure.event,
+                kind: StepKind::Rival(waiter.id, Rival::UnusedGrant { is_restarted }),
+            }
         });
         let mut chain = self.waiter(gives_up, unused)?;
         // If the same fault has hit the holder, say what becomes of its write.
@@ -478,7 +489,14 @@ impl<'a> ChainBuilder<'a> {
             .iter()
             .rposition(|tenure| tenure.span.from < at)
             .filter(|_| chain.steps.len() < Chain::MAX_STEPS);
-        chain.steps.extend(last.and_then(|index| self.completion(&self.holder(index), &mut None)));
+        chain.steps.extend(last.map(|index| self.holder(index)).and_then(|holder| {
+            let is_kept = |step: &Step| {
+                matches!(step.kind, StepKind::LockKept(_, Protection::NoExpiryWithoutLeader))
+            };
+            self.completion(&holder, &mut None)
+                .or_else(|| ending::abort(run, holder.attempt))
+                .or_else(|| holder.fate().lock.filter(is_kept))
+        }));
         Some(Chain::new(chain.steps.into_iter().map(Some), None))
     }
 

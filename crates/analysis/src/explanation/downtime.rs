@@ -1,9 +1,10 @@
-//! Measures downtime, and finds its causes by rerunning the simulation without each possible cause.
+//! Measures downtime. The recorded waits say which mechanisms prolong it, and running again without
+//! each fault says which faults are responsible.
 
 use locksim_model::activity::Blocker;
-use locksim_model::engine::{StepBudget, WhatIf, World};
+use locksim_model::causes::EndingFault;
+use locksim_model::engine::{StepBudget, World};
 use locksim_model::event::LockEndReason;
-use locksim_model::protocol::Protocol;
 use locksim_model::{Duration, Fault};
 
 use crate::diagnosis::{Cause, rerun_without};
@@ -11,7 +12,7 @@ use crate::run::{Interval, NEVER, Run};
 
 /// The longest interval of a run in which a live client wanted to work but no client did.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Downtime {
+pub(super) struct Downtime {
     /// The interval of the downtime.
     pub span: Interval,
     /// The responsible faults. Without any one of them, the downtime would have been much shorter
@@ -21,9 +22,8 @@ pub struct Downtime {
     pub last_tenure: Option<usize>,
     /// The mechanisms that prolonged the downtime, in the order in which they took effect.
     pub causes: Vec<DowntimeCause>,
-    /// Whether `causes` explain most of the downtime, not counting polling. Always false unless the
-    /// downtime is longer than the lease.
-    pub is_mostly_explained: bool,
+    /// Whether the lock stays blocked beyond one lease for most of the downtime.
+    pub far_exceeds_lease: bool,
 }
 
 /// A mechanism that keeps the next client waiting.
@@ -31,14 +31,8 @@ pub struct Downtime {
 pub enum DowntimeCause {
     /// The lease of the last holder has to expire first.
     Expiry,
-    /// The service checks for expired leases only from time to time.
-    LateExpiry,
-    /// A client does not release its lock on shutdown.
-    NoRelease,
     /// The lock has a minimum hold time.
     MinimumHold,
-    /// The service keeps a session for up to twice its TTL.
-    SessionGrace,
     /// Only TCP keepalive detects an unresponsive host.
     Keepalive,
     /// The service withholds the lock after its holder fails.
@@ -47,99 +41,81 @@ pub enum DowntimeCause {
     Polling,
 }
 
-/// Each cause of downtime, paired with the hypothetical change to the model that removes it.
-const CAUSE_COUNTERFACTUALS: [(DowntimeCause, WhatIf); 6] = [
-    (DowntimeCause::NoRelease, WhatIf::ReleaseOnShutdown),
-    (DowntimeCause::MinimumHold, WhatIf::NoMinHold),
-    (DowntimeCause::SessionGrace, WhatIf::NoGracePeriod),
-    (DowntimeCause::Keepalive, WhatIf::NoKeepalive),
-    (DowntimeCause::LockDelay, WhatIf::NoLockDelay),
-    (DowntimeCause::Polling, WhatIf::EagerWaiters),
-];
-
 /// The minimum delay that a cause must add to be reported.
 const MIN_REPORTED_DELAY: Duration = Duration::from_millis(500);
+
+/// Returns whether `part` of a wait that takes `whole` is worth reporting.
+pub(super) fn is_significant(part: Duration, whole: Duration) -> bool {
+    part >= MIN_REPORTED_DELAY && part * 20 > whole
+}
 
 impl Downtime {
     /// Analyzes the longest idle interval of a run, ignoring all others. Returns `None` if there is
     /// no idle interval or the longest one does not end within the run.
-    pub(super) fn of(run: &Run, budget: &StepBudget) -> Option<Downtime> {
+    pub fn of(run: &Run, budget: &StepBudget) -> Option<Downtime> {
         let span = run
             .longest_idle_interval()
             .filter(|idle| idle.to != NEVER && idle.to < run.trace.end)?;
-        let (setup, duration) = (*run.setup(), span.duration());
-        let time_saved = |world: World| {
-            duration.saturating_sub(world.downtime_between(span.from, span.to, budget))
-        };
-        // The tenure that the next client had to wait for.
-        let awaited = (run.tenures.iter())
-            .find(|tenure| tenure.span.to > span.from && tenure.span.from < span.to)
-            .filter(|tenure| tenure.span.to <= span.to);
-        let end_reason = awaited.and_then(|tenure| tenure.end_reason);
-        // Consider only the mechanisms that took effect in this run. Disabling any other mechanism
-        // could free a lock that was never freed here, which would look like a saving.
-        let took_effect = |(cause, _): &(DowntimeCause, WhatIf)| match cause {
-            DowntimeCause::Expiry
-            | DowntimeCause::LateExpiry
-            | DowntimeCause::NoRelease
-            | DowntimeCause::SessionGrace => end_reason == Some(LockEndReason::Expired),
-            DowntimeCause::Keepalive => {
-                end_reason == Some(LockEndReason::Disconnected) && run.has_keepalive_timeout()
-            }
-            DowntimeCause::LockDelay => setup.client_ids().any(|client| {
-                run.waits(client, span).any(|(blocker, _)| blocker == Blocker::LockDelay)
-            }),
-            DowntimeCause::MinimumHold => true,
-            // After an outage, the wait depends on timeouts rather than on the polling interval.
-            DowntimeCause::Polling => awaited.and_then(|tenure| tenure.end?.outage).is_none(),
-        };
-        let is_significant = |saved: Duration| saved * 20 > duration && saved >= MIN_REPORTED_DELAY;
+        let (setup, duration) = (run.setup(), span.duration());
         let is_responsible = |fault: &Fault| {
             let world =
                 World::new(&rerun_without(&run.resolved, &run.trace, &[Cause::Fault(*fault)]));
             let onset = span.from + duration.min(MIN_REPORTED_DELAY);
-            let triggers_downtime =
-                world.clone().downtime_between(span.from, onset, budget).is_zero();
             // Removing any fault can change a waiter's random backoff, so blame the fault only if
             // the downtime gets much shorter.
-            triggers_downtime || time_saved(world) * 4 > duration
+            world.clone().downtime_between(span.from, onset, budget).is_zero()
+                || world.downtime_between(span.from, span.to, budget) * 4 < duration * 3
         };
-        let cost = |(cause, what_if): (DowntimeCause, WhatIf)| {
-            let saved = time_saved(what_if.build_world(setup)?);
-            is_significant(saved).then_some((cause, saved))
+        let last_tenure = run.tenures.iter().rposition(|tenure| tenure.span.from <= span.from);
+        let next = run.attempts().find(|attempt| attempt.acquired_at == Some(span.to));
+        let time_blocked = |matches: fn(Blocker) -> bool| {
+            next.map_or(Duration::ZERO, |next| run.time_blocked(next.id, span, matches))
         };
-        let costs: Vec<(DowntimeCause, Duration)> =
-            CAUSE_COUNTERFACTUALS.into_iter().filter(took_effect).filter_map(cost).collect();
-        // Leave out the polling delay, because it is random and should not be the headline of a
-        // verdict.
-        let total = costs
+        let held = time_blocked(|blocker| matches!(blocker, Blocker::Holder(_)));
+        let withheld = time_blocked(|blocker| blocker == Blocker::LockDelay);
+        let lease = setup.profile().lease().unwrap_or_default();
+        // A waiter that times the lease starts its timer only at the poll after the last renewal.
+        let late_start = if setup.profile().is_timed_by_waiters() {
+            held.saturating_sub(lease)
+        } else {
+            Duration::ZERO
+        };
+        let polling = late_start + time_blocked(|blocker| blocker == Blocker::NextPoll);
+
+        // The tenure that the next client had to wait for.
+        let awaited = run
+            .tenures
             .iter()
-            .filter(|(cause, _)| *cause != DowntimeCause::Polling)
-            .fold(Duration::ZERO, |sum, (_, cost)| sum + *cost);
-        let faults: Vec<Fault> = setup.faults.iter().copied().filter(is_responsible).collect();
-        // A lease that expires while the service is down has kept nobody waiting.
-        let expiry = awaited.filter(|tenure| {
-            end_reason == Some(LockEndReason::Expired)
-                && is_significant(tenure.span.to.since(span.from))
-                && tenure.end.is_some_and(|end| end.outage.is_none())
+            .position(|tenure| span.from < tenure.span.to && tenure.span.to <= span.to);
+        let why_held = awaited.and_then(|index| match run.tenures[index] {
+            tenure if matches!(tenure.ending_fault(), Some(EndingFault::Keepalive(_))) => {
+                Some(DowntimeCause::Keepalive)
+            }
+            tenure if tenure.end_reason == Some(LockEndReason::Expired) => {
+                Some(DowntimeCause::Expiry)
+            }
+            _ => {
+                let is_done = run.attempt_for_tenure(index).hold_ended_at <= span.from;
+                (is_done && !setup.workload.min_hold().is_zero())
+                    .then_some(DowntimeCause::MinimumHold)
+            }
         });
-        let scans = matches!(setup.profile().protocol, Protocol::Sessions(rules) if rules.grace_period.is_zero());
-        let late = expiry.filter(|tenure| {
-            let period = tenure.end.and_then(|end| end.period);
-            scans
-                && period.is_some_and(|period| period.restarted_by.is_none())
-                && is_significant(tenure.span.to.since(tenure.lease_expired_at))
-        });
-        let waits =
-            [expiry.map(|_| DowntimeCause::Expiry), late.map(|_| DowntimeCause::LateExpiry)];
-        let delays = costs.into_iter().map(|(cause, _)| cause);
+        let polls = !setup.polling_range().end().is_zero();
+        let parts = [
+            (why_held, held),
+            (Some(DowntimeCause::LockDelay), withheld),
+            (polls.then_some(DowntimeCause::Polling), polling),
+        ];
+        let causes = parts
+            .into_iter()
+            .filter_map(|(cause, time)| cause.filter(|_| is_significant(time, duration)));
+        let blocked = why_held.map_or(Duration::ZERO, |_| held) + withheld;
         Some(Downtime {
             span,
-            faults,
-            last_tenure: run.tenures.iter().rposition(|tenure| tenure.span.from <= span.from),
-            causes: waits.into_iter().flatten().chain(delays).collect(),
-            is_mostly_explained: setup.profile().lease().is_none_or(|lease| duration > lease)
-                && total * 2 > duration,
+            faults: setup.faults.iter().copied().filter(is_responsible).collect(),
+            last_tenure,
+            causes: causes.collect(),
+            far_exceeds_lease: blocked.saturating_sub(lease) * 2 > duration,
         })
     }
 }

@@ -27,12 +27,19 @@ pub enum Headline {
     SavedByLockDelay,
     /// No client will ever do the remaining work. Contains the clients that wait or have given up.
     Stuck(Vec<ClientId>),
+    /// Clients give up waiting for the lock, and never make their update.
+    GivesUp {
+        /// The clients that give up.
+        waiters: Vec<ClientId>,
+        /// The client that meanwhile writes without the lock, if any.
+        late_writer: Option<ClientId>,
+    },
     /// A job that succeeds holds the lock for this long, so the next ones are missed.
     JobsBlocked(Duration),
     /// The email of this job is never sent, but that of the next is.
     JobMissed(Period),
-    /// Every job is missed for this long.
-    JobsMissed(Duration),
+    /// Every job from the first of these to the second is missed.
+    JobsMissed(Period, Period),
     /// These leaders step down while they hold the lock.
     Stepdown {
         /// The leaders.
@@ -52,6 +59,13 @@ pub enum Headline {
     JobsDone,
     /// A write is rejected or aborted, and the writes of these clients are intact.
     DataSafe(Vec<ClientId>),
+    /// No write is lost, but some clients stop before they have made theirs.
+    UpdatesMissing {
+        /// The clients that stop.
+        stopped: Vec<ClientId>,
+        /// The clients whose writes are intact.
+        safe: Vec<ClientId>,
+    },
     /// No write is lost.
     NothingLost,
     /// The simulation stopped before the outcome was decided.
@@ -94,12 +108,12 @@ impl Headline {
                 (Some(last), Some(Ending::Rejection(..) | Ending::Abort { .. })) => {
                     Headline::DataSafe(last.authors.clone())
                 }
-                _ => Headline::NothingLost,
+                _ => Headline::without_loss(run),
             };
         };
         let is_due_to_stepdown = |downtime: &&Downtime| {
             let is_cause = |fault| finding.depends_on(Cause::Fault(fault));
-            downtime.is_mostly_explained && downtime.faults.iter().copied().all(is_cause)
+            downtime.far_exceeds_lease && downtime.faults.iter().copied().all(is_cause)
         };
         match (finding.property, ending, downtime.filter(is_due_to_stepdown)) {
             (Property::LateWrite, Some(Ending::HarmlessWrite(_, reason)), _)
@@ -108,12 +122,27 @@ impl Headline {
                 if reason == NearMissReason::LockDelay {
                     Headline::SavedByLockDelay
                 } else {
-                    Headline::NothingLost
+                    Headline::without_loss(run)
                 }
             }
             // The time without a leader matters more than the step-down that caused it.
             (Property::Stepdown, _, Some(downtime)) => Headline::NoLeader(downtime.span.duration()),
             _ => Headline::of_violation(run, finding),
+        }
+    }
+
+    /// Returns the headline of a run in which no write is lost or rejected.
+    fn without_loss(run: &Run) -> Headline {
+        let safe = run.accepted_writes.last().map(|last| last.authors.clone()).unwrap_or_default();
+        let has_written = |client: &ClientId| {
+            run.accepted_writes.iter().any(|accepted| accepted.write.client == *client)
+        };
+        let stopped: Vec<ClientId> =
+            run.setup().client_ids().filter(|client| !has_written(client)).collect();
+        if stopped.is_empty() || run.is_recurring() {
+            Headline::NothingLost
+        } else {
+            Headline::UpdatesMissing { stopped, safe }
         }
     }
 
@@ -135,6 +164,17 @@ impl Headline {
             },
             Property::LeaseOverlap => Headline::LeaseOverlap(clients),
             Property::LateWrite => Headline::LateWrite(clients),
+            Property::Stuck
+                if !run.is_recurring()
+                    && !clients.is_empty()
+                    && run.trace.outcome.waiting.is_empty() =>
+            {
+                let late = run.accepted_writes.iter().find(|accepted| !accepted.has_lock);
+                Headline::GivesUp {
+                    waiters: clients,
+                    late_writer: late.map(|late| late.write.client),
+                }
+            }
             Property::Stuck => Headline::Stuck(clients),
             Property::MissedJob => Headline::of_missed_jobs(run),
             Property::Stepdown => {
@@ -174,11 +214,11 @@ impl Headline {
                 && (streak.len() > 1 || run.trace.causes.faults.is_empty())
                 && run.attempt_at(tenure.client, tenure.span.from).write_sent_at.is_some()
         });
-        let period = run.setup().workload.period().unwrap_or_default();
-        match blocking {
-            Some(tenure) => Headline::JobsBlocked(tenure.span.duration()),
-            None if let [job] = streak => Headline::JobMissed(job.period),
-            None => Headline::JobsMissed(period * streak.len() as u64),
+        match (blocking, streak) {
+            (Some(tenure), _) => Headline::JobsBlocked(tenure.span.duration()),
+            (None, [job]) => Headline::JobMissed(job.period),
+            (None, [first, .., last]) => Headline::JobsMissed(first.period, last.period),
+            (None, []) => Headline::Unknown,
         }
     }
 

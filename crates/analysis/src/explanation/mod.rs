@@ -16,19 +16,20 @@ mod tone;
 mod topic;
 
 pub use chain::Chain;
-pub use downtime::{Downtime, DowntimeCause};
+pub use downtime::DowntimeCause;
 pub use headline::{Headline, LeaderCondition};
 use locksim_model::engine::StepBudget;
-use locksim_model::{OutcomeClass, Property};
+use locksim_model::{OutcomeClass, Property, WorkloadKind};
 pub use notes::{DowntimeNote, Note, RetryOutcome, StepdownEffect};
 pub use step::{
-    Disruption, Ending, ExpiryCause, ExpiryTimer, Leeway, LockEnd, Missed, NearMissReason,
-    Progress, Protection, Rival, RivalAction, SkipCause, Step, StepKind, StopReason, Takeover,
-    TakeoverDelay, TokenPair, WriterState,
+    Disruption, Ending, ExpiryCause, ExpiryTimer, ExpiryTiming, Leeway, LockEnd, Missed,
+    NearMissReason, Progress, Protection, Rival, RivalAction, SkipCause, Step, StepKind,
+    StopReason, Takeover, TakeoverDelay, TokenPair, WriterState,
 };
 pub use tone::Tone;
 
 use self::chain::ChainBuilder;
+use self::downtime::Downtime;
 use self::topic::Topic;
 use super::diagnosis::{Diagnosis, diagnose_within};
 use super::run::Run;
@@ -40,7 +41,7 @@ pub struct Explanation {
     pub diagnosis: Diagnosis,
     /// The outcome of the run.
     pub headline: Headline,
-    /// The tone of the headline, or `None` if the outcome is unknown.
+    /// The tone of the headline, or `None` if the outcome is unknown or unrealistic.
     pub tone: Option<Tone>,
     /// The steps that lead to the headline.
     pub chain: Chain,
@@ -63,28 +64,28 @@ pub fn explain_within(run: &Run, budget: &StepBudget) -> Option<Explanation> {
 fn build_explanation(run: &Run, budget: &StepBudget) -> Explanation {
     let diagnosis = diagnose_within(&run.resolved, &run.trace, budget);
     // A leader should work continuously, so its downtime always matters. Other clients expect to
-    // wait, and for a scheduled job downtime matters only if several jobs in a row are missed.
-    let reports_downtime = if run.workload().is_scheduled() {
-        run.longest_missed_streak().len() > 1
-    } else {
-        run.workload().is_leader() && !run.trace.outcome.is_stuck()
-            || diagnosis.class == OutcomeClass::Safe
+    // wait, and what a job misses is a violation of its own.
+    let reports_downtime = match run.workload() {
+        WorkloadKind::Update => diagnosis.class == OutcomeClass::Safe,
+        WorkloadKind::Cron => false,
+        WorkloadKind::Leader => !run.trace.outcome.is_stuck(),
     };
     let downtime = reports_downtime.then(|| Downtime::of(run, budget)).flatten();
     let builder = ChainBuilder::new(run, &diagnosis, downtime.as_ref(), budget);
-    let chain = builder.chain();
+    let mut chain = builder.chain();
     let headline = Headline::of(run, &diagnosis, downtime.as_ref(), &chain);
-    let notes = notes::collect(&builder, &chain, &headline);
+    let mut notes = notes::collect(&builder, &chain, &headline);
     // These read all notes, so that dropping one changes neither.
     let tone = Tone::of(run, &headline, &chain, &notes);
     let has_fencing_gap = notes.contains(&Note::FencingGap);
 
     let mut stated = headline.topics(downtime.as_ref().and_then(|downtime| downtime.last_tenure));
-    stated.extend(chain.steps.iter().flat_map(|step| step.topics(chain.tenure)));
+
     // A late write that does no damage is reported as luck, and not as a violation.
     if !diagnosis.class.is_violation() || ending::unguarded_write(run).is_some() {
         stated.push(Topic::Violation(Property::LateWrite));
     }
-    let notes = topic::without_repeats(stated, notes);
+    topic::remove_repeats(stated, &mut chain, &mut notes);
+    notes::limit(&mut notes);
     Explanation { diagnosis, headline, tone, chain, notes, has_fencing_gap }
 }

@@ -1,23 +1,25 @@
 //! Collects what matters about a run but is not part of the chain that explains its headline.
 
+use locksim_model::activity::Blocker;
 use locksim_model::causes::ObservedFault;
-use locksim_model::engine::{StepBudget, WhatIf};
-use locksim_model::event::{AbortReason, LockEndReason};
+use locksim_model::engine::{StepBudget, World};
+use locksim_model::event::{AbortReason, LockEndReason, Period};
 use locksim_model::protocol::{Protocol, RenewMode};
 use locksim_model::{
     ClientId, Duration, EventKind, Extent, Fault, FaultKind, Outcome, OutcomeClass, Property,
     RunEndReason, StorageCheckKind, Target,
 };
+use locksim_params::library::LibraryId;
 use locksim_params::{RenewalChoice, Resolved, schema};
 
 use super::chain::{Chain, ChainBuilder, lost_clients};
-use super::downtime::DowntimeCause;
+use super::downtime::{DowntimeCause, is_significant};
 use super::ending::{unguarded_write, unread_writes};
 use super::headline::Headline;
 use super::holder::{Holder, affects};
 use super::step::{Ending, Protection, StepKind, StopReason};
 use crate::assumption::Assumption;
-use crate::diagnosis::{Cause, Finding};
+use crate::diagnosis::{Cause, Finding, is_violated, rerun_without};
 use crate::run::{AcceptedWrite, ClientAttempt, NEVER, Overlap, RejectedWrite, Run};
 
 /// A fact that is reported apart from the chain.
@@ -27,6 +29,8 @@ pub enum Note {
     Causes(Vec<Cause>),
     /// Faults that never took effect, but would cause the same violation without the others.
     MaskedFaults(Vec<Cause>),
+    /// The violation of the headline also occurs without any of the faults.
+    WithoutFaults,
     /// Another violation.
     Violation {
         /// The violated property.
@@ -48,8 +52,6 @@ pub enum Note {
         victim: ClientId,
     },
 
-    /// The data of these clients was overwritten too, but a later write restored it.
-    Restored(Vec<ClientId>),
     /// A client released a lock that belonged to another client.
     DeletedOtherKey {
         /// The releasing client.
@@ -57,10 +59,7 @@ pub enum Note {
         /// The holder.
         holder: ClientId,
     },
-    /// This many writes replace data that their sender has not read.
-    LostUpdates(u32),
-    /// This client stops waiting for the lock, and later asks again.
-    WaiterRetries(ClientId),
+
     /// A client renewed a key that belonged to another client.
     RenewedOtherKey {
         /// The renewing client.
@@ -78,24 +77,20 @@ pub enum Note {
     Retry(ClientId, RetryOutcome),
     /// Nothing is lost, and this is the first write that storage rejects.
     Rejection(RejectedWrite),
-    /// Storage rejects this many writes.
-    Rejections(usize),
+
     /// An update is lost despite fencing, and none would be if reads carried the token too.
     FencingGap,
     /// The lock failed, and the storage check would have rejected a conflicting write.
     Protected,
     /// The lock failed and nothing protects the data, but the writes happen not to collide.
-    LuckyTiming,
+    /// Contains the time in which two clients work on their single update, if they do.
+    LuckyTiming(Option<Overlap>),
     /// This client writes without a valid lease or lock, but the writes happen not to collide.
     UnguardedWrite(ClientId),
     /// This client writes under a lock from a replaced primary, but the writes happen not to collide.
     OldPrimaryWrite(ClientId),
     /// A late write would have collided with that of a waiter that has given up.
     SparedWaiter {
-        /// The client that writes late.
-        writer: ClientId,
-        /// The time from the end of its lock until its write arrives.
-        lateness: Duration,
         /// The waiter.
         waiter: ClientId,
         /// The client whose write would be lost.
@@ -107,14 +102,17 @@ pub enum Note {
     LuckyPool,
     /// This fault affects no client while it holds the lock.
     MissesHolders(ObservedFault),
-    /// Several clients work on their single update at the same time.
-    ConcurrentWork(Overlap),
+
     /// Jobs are missed again and again, without any fault.
     RecurringMisses,
-    /// This many jobs are missed, and not all in a row.
+    /// This many jobs are missed in all.
     MissedJobs(u32),
+    /// This job is missed because it is due during a lock-delay.
+    MissedInLockDelay(Period),
     /// What it achieves that a leader steps down.
     Stepdown(StepdownEffect),
+    /// A Curator latch steps down when it is disconnected, although `abort` is off.
+    LatchRule,
     /// Every client has stepped down for good or exited, so none campaigns for leadership.
     NoCandidates,
     /// This client still holds the lock in its next attempt, and uses it again.
@@ -125,7 +123,7 @@ pub enum Note {
     Downtime(DowntimeNote),
     /// The simulation was stopped before the run had ended.
     Truncated,
-    /// An assumption that takes effect in the run.
+    /// An assumption that matters to the outcome.
     Assumption(Assumption),
 }
 
@@ -146,12 +144,69 @@ pub struct DowntimeNote {
     pub is_partial: bool,
 }
 
+/// How much a reader would miss a note that the explanation can do without.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Priority {
+    /// It says why the outcome is as good or as bad as it is.
+    High,
+    /// It says what the outcome costs.
+    Medium,
+    /// It adds a detail.
+    Low,
+}
+
 impl Note {
+    /// The largest number of notes of a run, apart from the [required](Self::is_required) ones.
+    pub const MAX_OPTIONAL: usize = 2;
+
+    /// Returns whether the note is a cause, a violation, an assumption or the truncation, none of
+    /// which is ever dropped.
+    pub fn is_required(&self) -> bool {
+        self.priority().is_none()
+    }
+
+    fn priority(&self) -> Option<Priority> {
+        use Note::*;
+        match self {
+            Causes(_)
+            | MaskedFaults(_)
+            | WithoutFaults
+            | DeletedOtherKey { .. }
+            | RenewedOtherKey { .. }
+            | RecreatedKey(_)
+            | RecurringMisses
+            | LockStuck(..)
+            | NoCandidates
+            | Violation { .. }
+            | Assumption(_)
+            | Truncated => None,
+            FencingGap
+            | LuckyTiming(_)
+            | UnguardedWrite(_)
+            | OldPrimaryWrite(_)
+            | NeverResumes(_)
+            | LuckyPool
+            | SparedWaiter { .. }
+            | Downtime(_) => Some(Priority::High),
+            Rejection(_)
+            | Protected
+            | Retry(..)
+            | Stepdown(_)
+            | IgnoredDenial(_)
+            | Overwrite { .. }
+            | MissedJobs(_)
+            | MissedInLockDelay(_)
+            | LatchRule => Some(Priority::Medium),
+            Reacquired(_) | ReusesLock(_) | LeaderChanges(_) | MissesHolders(_) => {
+                Some(Priority::Low)
+            }
+        }
+    }
     /// Returns whether the note says that only timing has saved the run.
     pub(super) fn is_luck(&self) -> bool {
         matches!(
             self,
-            Note::LuckyTiming
+            Note::LuckyTiming(_)
                 | Note::UnguardedWrite(_)
                 | Note::OldPrimaryWrite(_)
                 | Note::NeverResumes(_)
@@ -186,7 +241,15 @@ pub enum StepdownEffect {
     PreservedSafety,
 }
 
-/// Returns all notes on a run, most important first. Some of them repeat the chain or each other.
+/// Drops the least important notes until at most [`Note::MAX_OPTIONAL`] optional ones are left.
+pub(super) fn limit(notes: &mut Vec<Note>) {
+    while notes.iter().filter(|note| !note.is_required()).count() > Note::MAX_OPTIONAL {
+        let least = (0..notes.len()).max_by_key(|&index| notes[index].priority());
+        notes.remove(least.unwrap_or_default());
+    }
+}
+
+/// Returns all notes on a run, in the order in which they are shown. Some of them repeat the chain or each other.
 pub(super) fn collect(builder: &ChainBuilder, chain: &Chain, headline: &Headline) -> Vec<Note> {
     let run = builder.run;
     let mut notes = Notes { run, builder, chain, list: Vec::new() };
@@ -208,16 +271,15 @@ pub(super) fn collect(builder: &ChainBuilder, chain: &Chain, headline: &Headline
     }
     let reacquired = run.tenures.iter().find(|tenure| run.is_reacquired_by_renewal(tenure));
     notes.list.extend(reacquired.map(|tenure| Note::Reacquired(tenure.client)));
-    let gave_up = run.first_attempts.iter().find(|first| {
-        first.aborted.is_some_and(|(_, reason)| reason.was_waiting())
-            && !run.is_recurring()
-            && run.later_attempts.iter().any(|later| later.id == first.id)
-    });
-    notes.list.extend(gave_up.map(|waiter| Note::WaiterRetries(waiter.id)));
+    notes.list.extend(job_missed_in_lock_delay(run).map(Note::MissedInLockDelay));
     let holder = chain.tenure.map(|index| builder.holder(index));
     notes
         .list
         .extend(holder.filter(Holder::is_reused).map(|holder| Note::ReusesLock(holder.client)));
+    let is_latch = run.params().library == Some(LibraryId::Curator) && run.workload().is_leader();
+    let overrides_abort =
+        is_latch && !run.params().abort_on_lease_loss && run.has_aborting_holder();
+    notes.list.extend(overrides_abort.then_some(Note::LatchRule));
     notes.add_downtime(headline);
     if let Headline::NoProgress(_) = headline {
         let second = run
@@ -225,10 +287,6 @@ pub(super) fn collect(builder: &ChainBuilder, chain: &Chain, headline: &Headline
             .filter(|attempt| attempt.tenure > Some(0))
             .min_by_key(|attempt| attempt.tenure);
         notes.list.extend(second.map(|leader| Note::LeaderChanges(leader.id)));
-    }
-    // Overlapping updates are no violation, so they are mentioned only where the rest hides them.
-    if !run.is_recurring() && (decisive.is_none() || run.stale_holder().is_some()) {
-        notes.list.extend(run.longest_update_overlap().map(Note::ConcurrentWork));
     }
     if builder.diagnosis.class == OutcomeClass::Safe {
         notes.add_idle_fault();
@@ -270,6 +328,18 @@ impl Notes<'_> {
         let all = finding.causes.iter().chain(conditions).copied();
         let (masked, causes) = all.partition(|cause| self.is_masked(*cause, finding));
         self.list.extend([Note::Causes(causes), Note::MaskedFaults(masked)]);
+        let faults: Vec<Cause> = run.setup().faults.iter().copied().map(Cause::Fault).collect();
+        let fails_anyway = || {
+            let setup = rerun_without(&run.resolved, &run.trace, &faults);
+            is_violated(finding.property, &Outcome::with_budget(&setup, self.builder.budget))
+        };
+        // Missed jobs have a note of their own for this.
+        let is_failure =
+            self.builder.diagnosis.class.is_violation() && finding.property != Property::MissedJob;
+        self.list.extend(
+            (is_failure && !self.builder.faults.is_empty() && fails_anyway())
+                .then_some(Note::WithoutFaults),
+        );
     }
 
     /// Returns whether `cause` is a fault that never took effect, but would without the other causes.
@@ -290,18 +360,19 @@ impl Notes<'_> {
             {
                 self.list.push(Note::RecurringMisses)
             }
-            Property::MissedJob if outcome.missed as usize > run.longest_missed_streak().len() => {
+            Property::MissedJob if outcome.missed > 1 => {
                 self.list.push(Note::MissedJobs(outcome.missed))
             }
             Property::Stepdown if !outcome.is_unsafe() => {
-                let effect = stepdown_effect(run, self.builder.budget);
-                let is_justified = Headline::of_violation(run, finding).is_justified_stepdown();
-                self.list
-                    .extend(is_justified.then_some(Note::Stepdown(StepdownEffect::Partitioned)));
-                self.list.extend(
-                    (!is_justified || effect != StepdownEffect::Unnecessary)
-                        .then_some(Note::Stepdown(effect)),
-                );
+                let effect = match stepdown_effect(run, self.builder.budget) {
+                    StepdownEffect::Unnecessary
+                        if Headline::of_violation(run, finding).is_justified_stepdown() =>
+                    {
+                        StepdownEffect::Partitioned
+                    }
+                    effect => effect,
+                };
+                self.list.push(Note::Stepdown(effect));
             }
             Property::Stuck => {
                 self.list.extend(has_no_candidates(run).then_some(Note::NoCandidates))
@@ -312,8 +383,8 @@ impl Notes<'_> {
 
     /// Says who overwrites each further client whose write is lost.
     fn add_other_overwrites(&mut self, finding: &Finding) {
-        let (run, lost) = (self.run, lost_clients(self.run, finding));
-        for &client in &lost {
+        let run = self.run;
+        for client in lost_clients(run, finding) {
             let replaces = |accepted: &&AcceptedWrite| {
                 unread_writes(run, accepted).iter().any(|unread| unread.write.client == client)
             };
@@ -321,13 +392,6 @@ impl Notes<'_> {
                 self.list.push(Note::Overwrite { writer: loss.write.client, victim: client });
             }
         }
-        let count = run.trace.outcome.lost_updates;
-        self.list.extend(
-            (count as usize > finding.affected_clients.len()).then_some(Note::LostUpdates(count)),
-        );
-        let mut restored = finding.affected_clients.clone();
-        restored.retain(|client| !lost.contains(client));
-        self.list.extend((!restored.is_empty()).then_some(Note::Restored(restored)));
     }
 
     fn add_violation(&mut self, finding: &Finding) {
@@ -343,15 +407,15 @@ impl Notes<'_> {
             }
             _ => None,
         };
-        if property == Property::LateWrite {
-            self.list.extend(spared_waiter(run, self.builder.budget));
-        }
         let headline = Headline::of_violation(run, finding);
         self.list.extend([
             Note::Violation { property, headline, causes, until },
             Note::MaskedFaults(masked),
         ]);
-        if [Property::Stuck, Property::MissedJob].contains(&finding.property) {
+        if property == Property::LateWrite {
+            self.list.extend(spared_waiter(run, self.builder.budget));
+        }
+        if [Property::Stuck, Property::MissedJob].contains(&property) {
             self.list.extend(self.deadlock());
         }
     }
@@ -388,9 +452,6 @@ impl Notes<'_> {
         if let Some(client) = failed.filter(|_| matches!(headline, Headline::DataSafe(_))) {
             self.list.push(Note::Retry(client, retry_outcome(run, client)));
         }
-        if run.rejected_writes.len() > 1 {
-            self.list.push(Note::Rejections(run.rejected_writes.len()));
-        }
     }
 
     /// Returns how timing has saved a run without a lost update or a duplicate, if it has.
@@ -404,12 +465,12 @@ impl Notes<'_> {
                 Note::UnguardedWrite(client)
             });
         }
-        let is_unchecked =
-            !run.is_recurring() && run.setup().clients.iter().all(|client| !client.checks_lease);
+        let is_unchecked = run.setup().clients.iter().all(|client| !client.checks_lease);
+        let updates = run.longest_update_overlap().filter(|_| !run.is_recurring());
         let overlaps = !(outcome.lease_overlap + outcome.work_overlap).is_zero()
-            || is_unchecked && run.longest_update_overlap().is_some();
+            || is_unchecked && updates.is_some();
         if overlaps && !outcome.is_protected && outcome.rejected == 0 {
-            return Some(Note::LuckyTiming);
+            return Some(Note::LuckyTiming(updates));
         }
         let is_endless =
             |fault: &Fault| (fault.kind, fault.extent) == (FaultKind::Hang, Extent::Forever);
@@ -428,20 +489,18 @@ impl Notes<'_> {
 
     fn add_downtime(&mut self, headline: &Headline) {
         let Some(downtime) = self.builder.downtime else { return };
+        // Beside a violation of safety, it does not matter what makes a failover slow.
+        let is_unsafe = self.run.trace.outcome.is_unsafe();
         let faults: Vec<Cause> = downtime.faults.iter().copied().map(Cause::Fault).collect();
-        let is_stated = matches!(headline, Headline::NoLeader(_) | Headline::NoProgress(_))
-            || downtime.last_tenure == self.chain.tenure
-                && self.chain.takeover().is_some_and(|takeover| takeover.wait.is_some());
-        let mut causes = downtime.causes.clone();
-        // A fraction of a second matters only where the wait is the point of the run.
-        causes.retain(|cause| is_stated || *cause != DowntimeCause::LateExpiry);
-        self.list.extend(is_stated.then(|| Note::Causes(faults.clone())));
+        if let Headline::NoLeader(_) | Headline::NoProgress(_) = headline {
+            self.list.push(Note::Causes(faults.clone()));
+        }
         self.list.push(Note::Downtime(DowntimeNote {
             tenure: downtime.last_tenure,
             is_without_leader: self.run.workload().is_leader(),
             duration: Some(downtime.span.duration()),
             faults,
-            causes,
+            causes: if is_unsafe { Vec::new() } else { downtime.causes.clone() },
             is_partial: false,
         }));
     }
@@ -504,16 +563,24 @@ fn spared_waiter(run: &Run, budget: &StepBudget) -> Option<Note> {
         .dropped
         .first()
         .zip(run.accepted_writes.iter().find(|write| write.is_late))?;
-    let lateness = late.at.since(run.attempt_of(late.sent.event).lock_lost_at?);
+
     let patient = run.resolved.edit(|params| (params.tries, params.max_wait) = (None, None));
     let outcome = Outcome::with_budget(patient.setup(), budget);
     let victim = if outcome.overwritten > 0 { waiter } else { late.write.client };
-    (outcome.lost_updates > 0 && run.setup().clients.count() == 2).then_some(Note::SparedWaiter {
-        writer: late.write.client,
-        lateness,
-        waiter,
-        victim,
-    })
+    (outcome.lost_updates > 0 && run.setup().clients.count() == 2)
+        .then_some(Note::SparedWaiter { waiter, victim })
+}
+
+/// Returns a job that a lock-delay adds to a streak of missed jobs, unless one more makes no difference.
+fn job_missed_in_lock_delay(run: &Run) -> Option<Period> {
+    let (streak, every) = (run.longest_missed_streak(), run.setup().workload.period()?);
+    let is_withheld = |attempt: &&ClientAttempt| {
+        run.denial(attempt).is_some_and(|denial| denial.blocker == Blocker::LockDelay)
+    };
+    let is_missed = |period: &Period| streak.iter().any(|job| job.period == *period);
+    let job =
+        run.attempts().filter(is_withheld).filter_map(|attempt| attempt.period).find(is_missed);
+    job.filter(|_| is_significant(every, every * streak.len() as u64))
 }
 
 fn retry_outcome(run: &Run, client: ClientId) -> RetryOutcome {
@@ -557,10 +624,10 @@ fn stepdown_effect(run: &Run, budget: &StepBudget) -> StepdownEffect {
     let setup = *run.setup();
     let until =
         run.trace.end + setup.profile().lease().unwrap_or_default() + setup.handover_delay();
-    let continued = WhatIf::NoEarlyAbort.build_world(setup);
+
     if is_late && !run.trace.outcome.is_protected {
         StepdownEffect::TooLate
-    } else if continued.is_some_and(|world| world.outcome_at(until, budget).is_unsafe()) {
+    } else if World::without_early_abort(&setup).outcome_at(until, budget).is_unsafe() {
         StepdownEffect::PreservedSafety
     } else {
         StepdownEffect::Unnecessary

@@ -4,11 +4,12 @@ use locksim_model::activity::Blocker;
 use locksim_model::event::{AbortReason, LockEndReason, MessageTopic, Period, SkipReason};
 use locksim_model::{ClientId, Duration, Event, EventKind, Interval, StorageCheck, Time};
 
-use super::downtime::{Downtime, DowntimeCause};
+use super::downtime::{Downtime, DowntimeCause, is_significant};
 use super::holder::Holder;
 use super::step::{
     Missed, Rival, RivalAction, SkipCause, Step, StepKind, Takeover, TakeoverDelay, TokenPair,
 };
+use crate::assumption::Assumption;
 use crate::run::{AcceptedWrite, ClientAttempt, Run};
 use crate::sort::CompactSort as _;
 
@@ -21,7 +22,7 @@ pub(super) struct Succession<'a> {
     pub ending: Option<&'a Step>,
     /// The step in which the writes of the two clients collide, even if the chain has no room for it.
     pub conflict: Option<&'a Step>,
-    /// The downtime of the run, if that is what the chain explains.
+    /// The longest downtime of the run, if it matters.
     pub downtime: Option<&'a Downtime>,
 }
 
@@ -38,20 +39,22 @@ impl Succession<'_> {
         let has_waited = self.waiting_since()? < holder.tenure.span.to;
         let is_released = holder.tenure.end_reason == Some(LockEndReason::Released);
         let is_routine = is_released
-            && !matches!(
-                delay,
-                Some(
-                    TakeoverDelay::Outage
-                        | TakeoverDelay::BlockedRelease
-                        | TakeoverDelay::SuspendedLease
-                )
-            );
+            && matches!(delay, None | Some(TakeoverDelay::LockDelay | TakeoverDelay::Polling));
+        let has_own_retry_loop =
+            Assumption::OwnRetryLoop.takes_effect(run) && run.denial(next).is_some();
         if is_routine && has_waited && action == RivalAction::Follows && self.ending.is_none() {
-            let kind = StepKind::Rival(next.id, Rival::AwaitsRelease(holder.client));
-            return Some(Step { event: acquired, kind });
+            let rival = Rival::AwaitsRelease { holder: holder.client, has_own_retry_loop };
+            return Some(Step { event: acquired, kind: StepKind::Rival(next.id, rival) });
         }
         let wait = next.acquired_at?.since(self.waiting_since()?);
-        let costs_only_time = self.ending.is_none() && !is_routine && !run.workload().is_leader();
+        // After an outage, the wait is as long as the outage and what the step says about its end.
+        let costs_only_time = self.ending.is_none()
+            && !is_routine
+            && !run.workload().is_leader()
+            && !matches!(delay, Some(TakeoverDelay::Outage { .. }));
+        let leaderless = self.ended_downtime().filter(|downtime| {
+            run.workload().is_leader() && downtime.last_tenure == Some(holder.index)
+        });
         let keys = run.keys.iter().filter(|key| {
             key.client == next.id && key.span.contains(run.trace.events[acquired].at)
         });
@@ -69,6 +72,8 @@ impl Succession<'_> {
             predecessor: holder.client,
             delay,
             wait: Some(wait).filter(|_| has_waited && costs_only_time),
+            leaderless: leaderless.map(|downtime| downtime.span.duration()),
+            has_own_retry_loop,
             servers,
             tokens: (tokens.filter(|_| compares_tokens && self.conflict.is_some()))
                 .map(|(earlier, later)| TokenPair { earlier, later }),
@@ -162,8 +167,7 @@ impl Succession<'_> {
         let is_released = holder.tenure.end_reason == Some(LockEndReason::Released);
         let release = holder.obstacle(MessageTopic::Release, holder.tenure.span.from);
         let polls = |downtime: &Downtime| {
-            downtime.causes.contains(&DowntimeCause::Polling)
-                && Some(downtime.span.to) == next.acquired_at
+            downtime.causes.contains(&DowntimeCause::Polling) && !run.trace.outcome.is_unsafe()
         };
         if is_blocked_by(Blocker::LockDelay) {
             Some(TakeoverDelay::LockDelay)
@@ -183,11 +187,40 @@ impl Succession<'_> {
         } else if is_blocked_by(Blocker::Outage) && !self.overlaps()
             || holder.tenure.end.and_then(|end| end.outage).is_some_and(awaits)
         {
-            Some(TakeoverDelay::Outage)
+            let (_, last) =
+                run.waits(next.id, whole).rfind(|(blocker, _)| *blocker == Blocker::Outage)?;
+            let recovery = Interval { from: last.span.to, ..whole };
+            // Beside a collision, it does not matter how quickly the waiter recovers.
+            let noticeable = |matches| {
+                Some(run.time_blocked(next.id, recovery, matches)).filter(|time| {
+                    self.conflict.is_none() && is_significant(*time, recovery.duration())
+                })
+            };
+            Some(TakeoverDelay::Outage {
+                hung_request: noticeable(|blocker| blocker == Blocker::HungRequest),
+                next_poll: noticeable(|blocker| blocker == Blocker::NextPoll),
+            })
         } else {
-            self.downtime.is_some_and(polls).then_some(TakeoverDelay::Polling)
+            self.ended_downtime().is_some_and(polls).then_some(TakeoverDelay::Polling)
         }
     }
+
+    /// Returns the longest downtime of the run if the next client ends it.
+    fn ended_downtime(&self) -> Option<&Downtime> {
+        self.downtime.filter(|downtime| Some(downtime.span.to) == self.next.acquired_at)
+    }
+}
+
+/// Returns the step in which a leader that has stepped down continues the same tenure, if it does.
+pub(super) fn leads_again(run: &Run, holder: &Holder, downtime: Option<&Downtime>) -> Option<Step> {
+    let mut terms = run.attempts().filter(|attempt| attempt.tenure == Some(holder.index));
+    let next = terms.nth(1).filter(|_| run.workload().is_leader())?;
+    let event = run.next_event(holder.tenure.event, |event| {
+        next.includes(event) && matches!(event.kind, EventKind::Acquired { .. })
+    })?;
+    let gap = downtime.map(|downtime| downtime.span).filter(|gap| Some(gap.to) == next.acquired_at);
+    let rival = Rival::LeadsAgain { leaderless: gap.map(|gap| gap.duration()) };
+    Some(Step { event, kind: StepKind::Rival(holder.client, rival) })
 }
 
 /// Returns the step for a skipped job: the first from the event `from` on that satisfies `matches`.
@@ -220,28 +253,29 @@ pub(super) fn skip_at(run: &Run, event: usize, missed: Missed) -> Option<Step> {
             .failed_messages(attempt, MessageTopic::Release)
             .any(|streak| streak.next_event <= event);
     let denial = run.denial(attempt).filter(|_| reason == SkipReason::LockDenied);
-    let is_outdated = |holder| !run.holds_lock(holder, skipped.at);
-    let blocker = match denial.map(|denial| denial.blocker) {
-        _ if is_releasing => Some(SkipCause::OwnRelease),
-        Some(Blocker::Holder(holder)) if is_outdated(holder) => {
-            Some(SkipCause::FormerHolder(holder))
-        }
-        Some(blocker) => Some(SkipCause::Denied(blocker)),
-        None => None,
-    };
+    let denied = denial.map(|denial| SkipCause::Denied(denial.blocker));
+    let blocker = if is_releasing { Some(SkipCause::OwnRelease) } else { denied };
     // Only a holder can be said to block a whole series of jobs.
     let missed = match (missed, blocker) {
-        (Missed::Streak(1), _) | (_, Some(SkipCause::Denied(Blocker::Holder(_)))) => missed,
+        (Missed::One, _) | (_, Some(SkipCause::Denied(Blocker::Holder(_)))) => missed,
         (_, None) if run.tenure_at(skipped.at).is_some() => missed,
         _ => Missed::None,
     };
-    let kind = StepKind::Rival(client, Rival::Skips { period, reason, blocker, missed });
-    // If the lock has ended since, the request is what explains the skip.
+    let skips = Rival::Skips { period, reason, blocker, missed, is_first: false };
+    // The step stands where the server decided. If another step could come between that and the
+    // reply, it therefore moves to the request.
+    let causes = &run.trace.causes;
+    let overtaken = denial.filter(|denial| {
+        let faults = causes.faults.iter().map(|fault| fault.event);
+        faults
+            .chain(causes.lock_ends.iter().map(|end| end.event))
+            .any(|other| (denial.next_event..event).contains(&other))
+    });
     let is_request =
         |event: &Event| (event.client(), event.kind) == (Some(client), EventKind::LockRequested);
-    let request = run.trace.events[..event].iter().rposition(is_request);
-    let is_outdated = matches!(blocker, Some(SkipCause::FormerHolder(_)));
-    Some(Step { event: request.filter(|_| is_outdated).unwrap_or(event), kind })
+    let request = overtaken
+        .and_then(|denial| run.trace.events[..denial.next_event].iter().rposition(is_request));
+    Some(Step { event: request.unwrap_or(event), kind: StepKind::Rival(client, skips) })
 }
 
 /// Returns the step in which a waiter gives up.

@@ -49,6 +49,8 @@ pub enum Disruption {
         stops_renewals: bool,
         /// What was left of the lease, if no other step says why so short a fault outlasts it.
         lease_left: Option<Duration>,
+        /// The duration of the holder's work, if only such long work lets an outage affect the lease.
+        long_work: Option<Duration>,
     },
     /// Nothing does, and the holder starts this job.
     None(Period),
@@ -132,6 +134,22 @@ pub struct ExpiryTimer {
     pub is_in_outage: bool,
     /// Whether the lock has several servers, and expires on all of them.
     pub on_all_servers: bool,
+    /// Why the lock ends sooner or later than one lease after its holder has stopped, if that matters.
+    pub timing: Option<ExpiryTiming>,
+}
+
+/// When a lock expires whose holder has stopped.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum ExpiryTiming {
+    /// Part of the lease had passed by then, so the lock ends after this time.
+    Remainder(Duration),
+    /// The service checks for expired leases only from time to time.
+    NoticedLate {
+        /// When the lease runs out.
+        expired_at: Time,
+        /// When the service ends the lock.
+        noticed_at: Time,
+    },
 }
 
 /// The reason why a holder neither renewed nor released its lock in time.
@@ -163,7 +181,7 @@ pub enum ExpiryCause {
     WriteInFlight,
     /// A renewal fails because of a fault of this kind, and no other follows in time.
     NoRetry(FaultKind),
-    /// The holder has given up on its lock, and no longer renews it.
+    /// The holder's library has given up on the lock, and no longer renews it.
     GivenUp,
     /// No renewal fails, but the next one comes too late.
     SlowRenewal,
@@ -171,10 +189,15 @@ pub enum ExpiryCause {
     Dead,
     /// The holder has stopped without trying to release the lock.
     NotReleased,
+    /// The holder's leader election has ended, and its library is not set to release the lock then.
+    NoReleaseOnCancel,
     /// The holder has exited before the grant arrived, so it had no lock to release.
     ExitBeforeGrant,
     /// A fault keeps the holder's release from the service.
-    ReleaseLost,
+    ReleaseLost {
+        /// Whether the holder sends it more than once.
+        is_retried: bool,
+    },
     /// The holder is done, but too late for its release to arrive.
     SlowRelease,
     /// The holder is done, and its minimum hold is longer than the lease.
@@ -190,7 +213,7 @@ pub enum Protection {
     LongerLease {
         /// The kind of fault.
         kind: FaultKind,
-        /// Whether the holder renews the lease after the fault.
+        /// Whether the holder has to renew the lease after the fault, and does.
         renews: bool,
     },
     /// A fault of this kind stalls the work, but not the renewals.
@@ -255,10 +278,20 @@ pub enum Leeway {
 /// What a client that competes for the lock does.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Rival {
-    /// It waits until this holder releases the lock, and reads what the holder wrote.
-    AwaitsRelease(ClientId),
+    /// It waits until the holder releases the lock, and reads what the holder wrote.
+    AwaitsRelease {
+        /// The holder.
+        holder: ClientId,
+        /// Whether its own code keeps asking for the lock, because its library never waits.
+        has_own_retry_loop: bool,
+    },
     /// It acquires the lock in any other way.
     Takeover(Takeover),
+    /// It is the leader that has stepped down, and finds that it still holds the lock.
+    LeadsAgain {
+        /// The time without a leader that it ends, unless the headline states that.
+        leaderless: Option<Duration>,
+    },
     /// It skips a scheduled job.
     Skips {
         /// The job that it skips.
@@ -269,6 +302,8 @@ pub enum Rival {
         blocker: Option<SkipCause>,
         /// The consequence.
         missed: Missed,
+        /// Whether the chain begins here, so that no earlier step says who runs the job.
+        is_first: bool,
     },
     /// It has no attempts or time left to acquire the lock, after waiting this long.
     StopsPolling(Option<Blocker>, Duration),
@@ -278,7 +313,10 @@ pub enum Rival {
         is_assumed: bool,
     },
     /// It is granted the lock after it has stopped waiting.
-    UnusedGrant,
+    UnusedGrant {
+        /// Whether its session has survived because the service has restarted every lease.
+        is_restarted: bool,
+    },
     /// It requests the lock, and never acquires it.
     WaitsForever,
 }
@@ -288,8 +326,7 @@ pub enum Rival {
 pub enum SkipCause {
     /// The service denies its request for this reason.
     Denied(Blocker),
-    /// This client held the lock when the request arrived, and has lost it since.
-    FormerHolder(ClientId),
+
     /// The client is still retrying its release, which a fault keeps from the service.
     OwnRelease,
 }
@@ -299,8 +336,10 @@ pub enum SkipCause {
 pub enum Missed {
     /// None, or the skip is not their only reason.
     None,
-    /// This many jobs in a row, for which the same holder blocks the lock.
-    Streak(usize),
+    /// This job.
+    One,
+    /// Several jobs in a row, for which the same holder blocks the lock.
+    Streak,
     /// All remaining jobs.
     Forever,
 }
@@ -314,6 +353,10 @@ pub struct Takeover {
     pub delay: Option<TakeoverDelay>,
     /// The time from its request until it acquired the lock, if that is all that the fault cost.
     pub wait: Option<Duration>,
+    /// The time without a leader that it ends, unless the headline states that.
+    pub leaderless: Option<Duration>,
+    /// Whether its own code has kept asking for the lock, because its library never waits.
+    pub has_own_retry_loop: bool,
     /// The servers on which it set its key, if it did not get all servers of a multi-server lock.
     pub servers: Vec<ServerId>,
     /// Its fencing token and its predecessor's, if storage compares them.
@@ -339,7 +382,12 @@ pub enum TakeoverDelay {
     /// The service withholds the lock after its holder has failed.
     LockDelay,
     /// The service is unavailable.
-    Outage,
+    Outage {
+        /// For how long its last request still hangs afterward, if that is noticeable.
+        hung_request: Option<Duration>,
+        /// For how long it then sleeps before it asks again, if that is noticeable.
+        next_poll: Option<Duration>,
+    },
     /// The service is unavailable, so the holder's release cannot reach it.
     BlockedRelease,
     /// The release is blocked for longer than the lease, which does not expire during the outage.
@@ -495,18 +543,6 @@ impl StepKind {
             StepKind::Ending(_, Ending::Reacquires(_)) => true,
             _ => false,
         }
-    }
-
-    /// Returns whether the step says that a lease is counted from the end of an outage. That already
-    /// accounts for the polling of a waiter that times the lease.
-    pub(super) fn is_expiry_after_outage(&self) -> bool {
-        matches!(
-            self,
-            StepKind::LockEnd(
-                _,
-                LockEnd::Expired { timer: ExpiryTimer { restarted_by: Some(_), .. }, .. }
-            )
-        )
     }
 }
 

@@ -22,7 +22,8 @@ pub enum Tone {
 }
 
 impl Tone {
-    /// Returns `None` if the outcome of the run is unknown.
+    /// Returns `None` if the outcome of the run is unknown, or is good only because of an assumption
+    /// that no real client meets.
     pub(super) fn of(
         run: &Run,
         headline: &Headline,
@@ -33,6 +34,12 @@ impl Tone {
         Some(match run.trace.outcome.class() {
             OutcomeClass::Incomplete => return None,
             class if class.is_violation() && !headline.is_justified_stepdown() => Tone::Failure,
+            _ if notes.iter().any(
+                |note| matches!(note, Note::Assumption(assumption) if assumption.is_unrealistic()),
+            ) =>
+            {
+                return None;
+            }
             _ if has_lucky_step || notes.iter().any(Note::is_luck) => Tone::Luck,
             _ => Tone::Safe,
         })

@@ -1,14 +1,16 @@
 //! What the headline, each step and each note talk about, and the one rule against repeats.
 
+use locksim_model::activity::Blocker;
 use locksim_model::{ClientId, FaultKind, Property};
 use locksim_params::schema::{self, Key};
 
+use super::chain::Chain;
 use super::downtime::DowntimeCause;
 use super::headline::Headline;
 use super::notes::Note;
 use super::step::{
-    Disruption, Ending, ExpiryCause, LockEnd, NearMissReason, Protection, Rival, RivalAction, Step,
-    StepKind, StopReason, Takeover, TakeoverDelay, WriterState,
+    Disruption, Ending, ExpiryCause, LockEnd, NearMissReason, Protection, Rival, RivalAction,
+    SkipCause, Step, StepKind, StopReason, Takeover, TakeoverDelay, WriterState,
 };
 use crate::assumption::Assumption;
 use crate::diagnosis::Cause;
@@ -32,20 +34,35 @@ pub(super) enum Topic {
     Luck,
     /// That a library acquires a lost lock again.
     Reacquisition,
+    /// That a holder uses the same tenure in its next attempt.
+    Reuse,
+    /// That this many jobs are missed.
+    MissedJobs(u32),
     /// The duration of the downtime after the tenure with this index.
     Downtime(Option<usize>),
     /// One reason for the downtime after the tenure with this index.
     Delay(Option<usize>, DowntimeCause),
 }
 
-/// Returns `notes` without whatever `stated` or an earlier note covers.
-pub(super) fn without_repeats(mut stated: Vec<Topic>, notes: Vec<Note>) -> Vec<Note> {
-    let keep = |note: Note| {
-        let note = note.without(&stated)?;
-        stated.extend(note.topics());
-        Some(note)
-    };
-    notes.into_iter().filter_map(keep).collect()
+/// Removes from `chain` and `notes` whatever is `stated`, or what an earlier step or note states.
+pub(super) fn remove_repeats(mut stated: Vec<Topic>, chain: &mut Chain, notes: &mut Vec<Note>) {
+    for step in &mut chain.steps {
+        if let StepKind::Rival(
+            _,
+            Rival::Takeover(Takeover { leaderless, .. }) | Rival::LeadsAgain { leaderless },
+        ) = &mut step.kind
+        {
+            leaderless.take_if(|_| stated.contains(&Topic::Downtime(chain.tenure)));
+        }
+        stated.extend(step.topics(chain.tenure));
+    }
+    notes.retain_mut(|note| {
+        let is_news = note.remove(&stated);
+        if is_news {
+            stated.extend(note.topics());
+        }
+        is_news
+    });
 }
 
 /// Removes the causes that are `stated`. Two faults can be equal, and one mention then stands for
@@ -68,10 +85,10 @@ fn settings(keys: &[&'static Key]) -> Vec<Topic> {
 }
 
 impl Note {
-    /// Returns the note without its parts that are `stated`, or `None` if it says nothing else.
-    fn without(mut self, stated: &[Topic]) -> Option<Note> {
+    /// Removes the parts that are `stated`, and returns whether the note says anything else.
+    fn remove(&mut self, stated: &[Topic]) -> bool {
         let is_repeat = self.subject().is_some_and(|subject| stated.contains(&subject));
-        let is_news = match &mut self {
+        match self {
             Note::Causes(causes) | Note::MaskedFaults(causes) => {
                 remove_stated(causes, stated);
                 !causes.is_empty()
@@ -97,8 +114,7 @@ impl Note {
                 !is_repeat && !stated.contains(&Topic::Cause(Cause::Fault(observed.fault)))
             }
             _ => !is_repeat,
-        };
-        is_news.then_some(self)
+        }
     }
 
     /// Returns the topic that makes the note unnecessary if it is already stated.
@@ -110,9 +126,12 @@ impl Note {
             Note::Overwrite { victim, .. } => Topic::LostWrite(*victim),
             Note::DeletedOtherKey { .. } => setting(&schema::RELEASE),
             Note::RenewedOtherKey { .. } | Note::RecreatedKey(_) => setting(&schema::EXTEND),
+            Note::MissedInLockDelay(_) => setting(&schema::LOCK_DELAY),
+            Note::ReusesLock(_) => Topic::Reuse,
             Note::Reacquired(_) => Topic::Reacquisition,
             Note::Rejection(_) => Topic::Rejection,
-            Note::LuckyTiming
+            Note::MissedJobs(count) => Topic::MissedJobs(*count),
+            Note::LuckyTiming(_)
             | Note::UnguardedWrite(_)
             | Note::OldPrimaryWrite(_)
             | Note::NeverResumes(_) => Topic::Luck,
@@ -122,22 +141,17 @@ impl Note {
             Note::Causes(_)
             | Note::MaskedFaults(_)
             | Note::SparedWaiter { .. }
+            | Note::WithoutFaults
             | Note::LockStuck(..)
-            | Note::Restored(_)
-            | Note::LostUpdates(_)
-            | Note::WaiterRetries(_)
             | Note::IgnoredDenial(_)
             | Note::Retry(..)
-            | Note::Rejections(_)
             | Note::FencingGap
             | Note::Protected
             | Note::LuckyPool
-            | Note::ConcurrentWork(_)
             | Note::RecurringMisses
-            | Note::MissedJobs(_)
+            | Note::LatchRule
             | Note::Stepdown(_)
             | Note::NoCandidates
-            | Note::ReusesLock(_)
             | Note::LeaderChanges(_)
             | Note::Truncated => return None,
         })
@@ -152,7 +166,7 @@ impl Note {
                 [headline.topics(None), of_causes(causes)].concat()
             }
             Note::Downtime(downtime) => of_causes(&downtime.faults),
-            Note::SparedWaiter { .. } => vec![Topic::Luck, Topic::Violation(Property::LateWrite)],
+            Note::SparedWaiter { .. } => vec![Topic::Luck],
             _ => Vec::new(),
         };
         topics.extend(self.subject());
@@ -167,6 +181,12 @@ impl Headline {
             Headline::NoLeader(_) | Headline::NoProgress(_) => {
                 vec![Topic::Downtime(before_downtime)]
             }
+            Headline::GivesUp { late_writer: Some(_), .. } => {
+                vec![Topic::Violation(Property::LateWrite)]
+            }
+            Headline::JobsMissed(first, last) => {
+                vec![Topic::MissedJobs(last.number() - first.number() + 1)]
+            }
             Headline::WorkOverlap(_) => vec![Topic::Violation(Property::LeaseOverlap)],
             _ => Vec::new(),
         }
@@ -175,7 +195,7 @@ impl Headline {
 
 impl Step {
     /// Returns what the step states. Its chain follows the tenure with the index `tenure`.
-    pub(super) fn topics(&self, tenure: Option<usize>) -> Vec<Topic> {
+    fn topics(&self, tenure: Option<usize>) -> Vec<Topic> {
         let delay = |cause| Topic::Delay(tenure, cause);
         let mut topics = match &self.kind {
             StepKind::Fault(_) => Vec::new(),
@@ -185,8 +205,7 @@ impl Step {
                 [settings(&[&schema::HOLD]), vec![delay(DowntimeCause::MinimumHold)]].concat()
             }
             StepKind::LockKept(_, Protection::NotRevoked { .. }) => {
-                use DowntimeCause::{Expiry, LateExpiry, NoRelease, SessionGrace};
-                [Expiry, NoRelease, SessionGrace, LateExpiry].map(delay).into()
+                vec![delay(DowntimeCause::Expiry)]
             }
             StepKind::LockStuck(_, Protection::Pool) => settings(&[&schema::POOL]),
             StepKind::LockStuck(_, Protection::NoExpiry) => settings(&[&schema::LEASE]),
@@ -198,6 +217,18 @@ impl Step {
                 settings(&[&schema::TRIES, &schema::MAX_WAIT])
             }
             StepKind::Rival(_, Rival::Takeover(takeover)) => takeover.topics(tenure),
+            StepKind::Rival(_, Rival::AwaitsRelease { has_own_retry_loop: true, .. }) => {
+                vec![Topic::Assumption(Assumption::OwnRetryLoop)]
+            }
+            StepKind::Rival(
+                _,
+                Rival::Skips { blocker: Some(SkipCause::Denied(Blocker::LockDelay)), .. },
+            ) => settings(&[&schema::LOCK_DELAY]),
+            StepKind::Rival(_, Rival::LeadsAgain { leaderless }) => leaderless
+                .map(|_| Topic::Downtime(tenure))
+                .into_iter()
+                .chain([Topic::Reuse])
+                .collect(),
             StepKind::Rival(..) => Vec::new(),
             StepKind::Ending(_, ending) => ending.topics(&delay),
         };
@@ -217,7 +248,9 @@ impl Disruption {
             {
                 settings(&[&schema::RENEW])
             }
-            Disruption::LongWork(_) => settings(&[&schema::WORK, &schema::CLIENT_A]),
+            Disruption::LongWork(_) | Disruption::Fault { long_work: Some(_), .. } => {
+                settings(&[&schema::WORK, &schema::CLIENT_A])
+            }
             Disruption::BareMajority => vec![Topic::Assumption(Assumption::BareMajority)],
             Disruption::Fault { .. } | Disruption::None(_) | Disruption::RestoredLock => Vec::new(),
         }
@@ -228,7 +261,7 @@ impl LockEnd {
     fn topics(&self, delay: &dyn Fn(DowntimeCause) -> Topic) -> Vec<Topic> {
         use schema::{HOLD, LEASE, POOL, RELEASE, RENEW, UNLOCK, WORK};
         match *self {
-            LockEnd::Expired { cause, timer } => {
+            LockEnd::Expired { cause, .. } => {
                 let mut topics = match cause {
                     ExpiryCause::FaultPlusWork { could_renew: true, .. }
                     | ExpiryCause::LateGrant { .. } => settings(&[&RENEW, &WORK]),
@@ -243,11 +276,7 @@ impl LockEnd {
                     }
                     _ => Vec::new(),
                 };
-                topics.extend(settings(&[&LEASE]));
-                use DowntimeCause::{Expiry, NoRelease, Polling, SessionGrace};
-                topics.extend([Expiry, NoRelease, SessionGrace].map(delay));
-                // A lease that is counted from the end of an outage accounts for the polling.
-                topics.extend(timer.restarted_by.map(|_| delay(Polling)));
+                topics.extend([Topic::Cause(Cause::Setting(&LEASE)), delay(DowntimeCause::Expiry)]);
                 topics
             }
             LockEnd::KeepaliveTimeout => vec![delay(DowntimeCause::Keepalive)],
@@ -265,13 +294,16 @@ impl Takeover {
     fn topics(&self, tenure: Option<usize>) -> Vec<Topic> {
         let delay = match self.delay {
             Some(TakeoverDelay::LockDelay) => Some(DowntimeCause::LockDelay),
-            Some(TakeoverDelay::Polling) => Some(DowntimeCause::Polling),
+            Some(TakeoverDelay::Polling | TakeoverDelay::Outage { .. }) => {
+                Some(DowntimeCause::Polling)
+            }
             _ => None,
         };
         let has_skew = matches!(self.action, RivalAction::RepeatsJob { skew: Some(_), .. });
         let topics = [
             delay.map(|cause| Topic::Delay(tenure, cause)),
-            self.wait.map(|_| Topic::Downtime(tenure)),
+            self.wait.or(self.leaderless).map(|_| Topic::Downtime(tenure)),
+            self.has_own_retry_loop.then_some(Topic::Assumption(Assumption::OwnRetryLoop)),
             self.overlaps.then_some(Topic::Violation(Property::LeaseOverlap)),
             has_skew.then_some(Topic::Cause(Cause::Setting(&schema::STARTS))),
         ];

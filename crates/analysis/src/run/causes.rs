@@ -58,6 +58,17 @@ impl Run {
         })
     }
 
+    /// Returns for how much of `span` a blocker that satisfies `matches` keeps `client` waiting.
+    pub(crate) fn time_blocked(
+        &self,
+        client: ClientId,
+        span: Interval,
+        matches: fn(Blocker) -> bool,
+    ) -> Duration {
+        let waits = self.waits(client, span).filter(|(blocker, _)| matches(*blocker));
+        waits.fold(Duration::ZERO, |sum, (_, wait)| sum + wait.span.duration())
+    }
+
     /// Returns the last request of an attempt that the service denies or queues.
     pub(crate) fn denial(&self, attempt: &ClientAttempt) -> Option<&Denial> {
         let mut denials = self.trace.causes.denials.iter();

@@ -57,6 +57,11 @@ impl Run {
         first.lock_lost_at.filter(|_| was_taken).map(|_| first.id)
     }
 
+    /// Returns whether any client aborts its work or steps down after it has acquired the lock.
+    pub(crate) fn has_aborting_holder(&self) -> bool {
+        self.attempts().any(|attempt| attempt.acquired_at.and(attempt.aborted).is_some())
+    }
+
     /// Returns a client's main activity while it holds the lock.
     pub fn holder_activity(&self, client: &ClientAttempt) -> HolderActivity {
         let is_slow = client.write_reply_at.is_some()

@@ -59,12 +59,15 @@ fn describes(step: &StepKind, event: &Event) -> bool {
         }
         StepKind::Rival(client, ref rival) => match (rival, kind) {
             (Rival::Takeover(_), E::WriteAccepted { write, .. }) => write.client == client,
-            (Rival::UnusedGrant, E::Granted { client: granted, .. }) => granted == client,
-            (Rival::AwaitsRelease(_) | Rival::Takeover(_), E::Acquired { .. })
+            (Rival::UnusedGrant { .. }, E::Granted { client: granted, .. }) => granted == client,
+            (
+                Rival::AwaitsRelease { .. } | Rival::Takeover(_) | Rival::LeadsAgain { .. },
+                E::Acquired { .. },
+            )
             | (Rival::Skips { .. }, E::JobSkipped { .. })
             | (Rival::StopsPolling(..), E::Aborted { reason: AbortReason::AttemptsExhausted })
             | (Rival::LosesSession { .. }, E::Aborted { reason: AbortReason::SessionEnded })
-            | (Rival::Skips { blocker: Some(SkipCause::FormerHolder(_)), .. }, E::LockRequested)
+            | (Rival::Skips { blocker: Some(SkipCause::Denied(_)), .. }, E::LockRequested)
             | (Rival::WaitsForever, E::LockRequested) => is_by(client),
             _ => false,
         },
@@ -205,7 +208,7 @@ fn steps_are_in_the_order_of_time_and_point_to_their_events() {
                 )
             }),
             position(|kind| {
-                matches!(kind, StepKind::Rival(_, Rival::Takeover(_) | Rival::AwaitsRelease(_)))
+                matches!(kind, StepKind::Rival(_, Rival::Takeover(_) | Rival::AwaitsRelease { .. }))
             }),
             position(|kind| matches!(kind, StepKind::Ending(_, Ending::Overwrite { .. }))),
         ];

@@ -54,9 +54,12 @@ const WRITTEN: &[&str] = &[
     "service=redlock&scenario=failover&restart=delayed",
     "service=kubernetes&scenario=revoke&lease=15&work=5",
     "scenario=custom&faults=leak:A:0",
+    "library=curator&workload=leader&scenario=outage&lease=7&pause=8",
     "service=redis&workload=cron&once=on&starts=0,6",
     "service=shedlock&workload=leader&scenario=custom&faults=delay:storage-A:0.3:20,pause:A:2:3",
     "library=redis-py&lease=10&retry=8000&scenario=crash",
+    "service=redlock&lease=10&retry=8000&scenario=crash",
+    "service=shedlock&lease=10&retry=8000&scenario=crash",
     "service=postgres&scenario=crash&pool=transaction&starts=0,2&seed=2",
     "service=postgres&scenario=crash&pool=transaction&starts=0,2&seed=3",
     "scenario=custom&faults=partition:B-service:0",
@@ -328,9 +331,14 @@ claims! {
     S::LockEnd(_, Expired { cause: NotReleased, .. }) => [
         longer_lease().only(|run| run.params().scenario != Scenario::Custom),
         with(|params| params.shutdown = ShutdownMode::Release, ends_sooner)
-            .only(|run| run.params().scenario == Scenario::Stop).hits(20),
+            .only(|run| run.params().scenario == Scenario::Stop).hits(12),
     ],
-    S::LockEnd(_, Expired { cause: ReleaseLost, .. }) => [
+    S::LockEnd(_, Expired { cause: NoReleaseOnCancel, .. }) => [
+        longer_lease(),
+        with(|params| params.shutdown = ShutdownMode::Release, ends_sooner)
+            .only(|run| run.params().scenario == Scenario::Stop).hits(10),
+    ],
+    S::LockEnd(_, Expired { cause: ReleaseLost { .. }, .. }) => [
         longer_lease().hits(50),
         with(no_faults, is_kept),
     ],
@@ -379,7 +387,13 @@ claims! {
         with(|params| params.shutdown = ShutdownMode::Keep, ends_later)
             .only(|run| run.setup().profile().expires()).hits(100),
     ],
-    kept!(P::LongerLease { .. }) => [
+    kept!(P::LongerLease { renews: true, .. }) => [
+        with(shorter_lease, lease_expires).only(can_shorten_lease),
+        with(|params| params.renew = RenewalChoice::Off, lease_expires)
+            .only(|run| can_stop_renewing(run) && run.params().lease == seconds(10)),
+        with(longer_faults, lease_expires),
+    ],
+    kept!(P::LongerLease { renews: false, .. }) => [
         with(shorter_lease, lease_expires)
             .only(can_shorten_lease).hits(50),
         with(longer_faults, lease_expires),
@@ -446,7 +460,7 @@ claims! {
             .only(|run| run.params().scenario == Scenario::Pause),
     ],
     kept!(P::MinimumHold) => [with(|params| params.hold = Duration::ZERO, ends_sooner).hits(20)],
-    S::Rival(_, Rival::AwaitsRelease(_)) => [
+    S::Rival(_, Rival::AwaitsRelease { .. }) => [
         with(
             |params| params.work += seconds(5),
             |trial| first_acquisition(&trial.changed, B) > trial.at,
@@ -460,7 +474,7 @@ claims! {
         with(|params| params.retry = millis(50), shortens_wait)
             .only(|run| run.params().has_option(ServiceOption::Retry)).hits(5),
     ],
-    S::Rival(_, Rival::Takeover(Takeover { delay: Some(TakeoverDelay::Outage), .. })) => [
+    S::Rival(_, Rival::Takeover(Takeover { delay: Some(TakeoverDelay::Outage { .. }), .. })) => [
         with(no_faults, shortens_wait)
             .only(|run| !run.is_recurring() && run.params().outage_mode == OutageMode::Hang),
     ],
@@ -482,6 +496,9 @@ claims! {
     S::Rival(_, Rival::Takeover(Takeover { delay: None, .. })) => [
         inherent("any client can acquire a free lock"),
     ],
+    S::Rival(_, Rival::LeadsAgain { .. }) => [
+        with(|params| params.service = ServiceKind::Chubby, |trial| trial.changed.later_attempts.iter().all(|later| later.tenure != Some(0))),
+    ],
     S::Rival(_, Rival::Skips { .. }) => [
         with(|params| params.starts = params.starts.with(B, seconds(30)), shortens_wait)
             .only(|run| run.params().scenario == Scenario::Normal && !run.setup().profile().is_pooled()),
@@ -495,7 +512,7 @@ claims! {
             |trial| trial.changed.trace.outcome.dropped.is_empty(),
         ),
     ],
-    S::Rival(_, Rival::UnusedGrant) => [with(no_faults, shortens_wait)],
+    S::Rival(_, Rival::UnusedGrant { .. }) => [with(no_faults, shortens_wait)],
     S::Rival(_, Rival::WaitsForever) => [
         with(no_faults, shortens_wait)
             .only(|run| !run.setup().profile().is_pooled()),

@@ -203,9 +203,6 @@ impl PollingPolicy {
 /// The rules of a service that stores the lock as a compare-and-set record.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct RecordRules {
-    /// How many times a waiter polls per retry interval. It is 1, except when a what-if analysis
-    /// simulates faster polling.
-    pub polls_per_interval: u64,
     /// Whether a release checks that the record still names the client.
     pub release: ReleaseMode,
 }

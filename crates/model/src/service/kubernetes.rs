@@ -45,11 +45,7 @@ impl Kubernetes {
     pub(super) fn profile(&self) -> ServiceProfile {
         let granted_lease = Duration::from_secs((self.lease.as_millis() / 1_000).max(1));
         ServiceProfile {
-            protocol: Protocol::Record(RecordRules {
-                release: self.release,
-
-                polls_per_interval: 1,
-            }),
+            protocol: Protocol::Record(RecordRules { release: self.release }),
             servers: 1,
             granted_lease,
             lease_clock: LeaseClock::Monotonic,

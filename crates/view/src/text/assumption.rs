@@ -60,6 +60,12 @@ fn wording(assumption: Assumption) -> String {
         Assumption::OwnRetryLoop => {
             "a client’s own code retries the lock, because ShedLock never waits."
         }
+        Assumption::ZeroLockDelay => {
+            "the session gets a lock-delay of 0. Consul’s Go client does not send a zero, so the server would use 15 s."
+        }
+        Assumption::OwnAbort => {
+            "the holder’s own code stops the work once the lock is lost, even with abort=off. The library does not stop it."
+        }
         Assumption::RetriesAfterError => {
             "a waiter calls Lock() in a loop, because Consul’s Go client returns the error."
         }

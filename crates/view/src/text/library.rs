@@ -1,9 +1,6 @@
 //! Text for a client library's configuration, validation errors and log messages.
 
-use std::cmp::Ordering;
-
-use locksim_analysis::Run;
-use locksim_model::{ClientId, FaultKind, ServiceKind};
+use locksim_model::{FaultKind, ServiceKind};
 use locksim_params::library::{LibraryId, Relation, RuleViolation};
 use locksim_params::{Params, Resolved};
 
@@ -78,33 +75,6 @@ pub fn child_process_caveat(params: &Params) -> Option<&'static str> {
     match params.library().map(|it| it.id) {
         Some(LibraryId::Patroni) => Some(PATRONI_CAVEAT),
         _ => (params.service == ServiceKind::Consul).then_some(CONSUL_LOCK_CAVEAT),
-    }
-}
-
-/// Says that the library, rather than the key `abort`, has decided whether a holder stops working.
-pub fn abort_override(run: &Run) -> Option<String> {
-    let name = run.params().library()?.name;
-    let stated = run.resolved.setup_without_library().abort_policy(ClientId::A);
-    let is_latch = run.params().library == Some(LibraryId::Curator) && run.workload().is_leader();
-    let has_aborted =
-        run.attempts().any(|attempt| attempt.acquired_at.is_some() && attempt.aborted.is_some());
-    match run.setup().abort_policy(ClientId::A).cmp(&stated) {
-        Ordering::Greater
-            if !run.workload().is_leader() && has_aborted && !run.params().abort_on_lease_loss =>
-        {
-            Some(format!(
-                "With {name}, a holder that renews stops when it learns that the lock is lost, even with abort=off."
-            ))
-        }
-        Ordering::Less if is_latch && !run.setup().faults.is_empty() => Some(format!(
-            "With {name}, a leader steps down by the library’s own rule, even with abort=on."
-        )),
-        Ordering::Equal if is_latch && has_aborted && !run.params().abort_on_lease_loss => {
-            Some(format!(
-                "With {name}, a leader steps down as soon as it is disconnected, even with abort=off."
-            ))
-        }
-        Ordering::Less | Ordering::Greater | Ordering::Equal => None,
     }
 }
 

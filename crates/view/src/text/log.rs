@@ -41,7 +41,9 @@ pub fn step_log(run: &Run) -> Vec<LogLine> {
     let of_omission = |Omission { at, kind, .. }| {
         let actor = match kind {
             OmissionKind::Messages(streak) => Node::Client(streak.header.client),
-            OmissionKind::LossReport(client) => Node::Client(client),
+            OmissionKind::LossReport(client)
+            | OmissionKind::HungRequest(client, _)
+            | OmissionKind::NextPoll(client, _) => Node::Client(client),
             OmissionKind::Jobs { .. } => Node::Storage,
         };
         LogLine {

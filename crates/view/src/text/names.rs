@@ -36,7 +36,7 @@ pub fn backend_name(service: ServiceKind) -> &'static str {
 /// leading "A" becomes "Client A", so that it is not mistaken for the word "a".
 pub fn sentence_case(clause: &str) -> String {
     match clause.as_bytes() {
-        [b'A'..=b'Z', b' ', ..] => format!("Client {clause}"),
+        [b'A'..=b'Z', b' ' | b',', ..] => format!("Client {clause}"),
         _ if clause.starts_with(service_name(ServiceKind::Etcd)) => clause.into(),
         _ => capitalize(clause),
     }

@@ -5,7 +5,7 @@ use locksim_model::event::{RejectReason, Token, Write};
 use locksim_model::{ClientId, Duration, Setup, StorageCheckKind};
 use locksim_params::MINUTES_THRESHOLD;
 
-use super::names::{join_clients, join_with_and, nowrap_duration, service_name};
+use super::names::{format_thousands, join_clients, join_with_and, nowrap_duration, service_name};
 use super::precision::format_exact;
 
 /// Formats a duration with up to two decimals below 10 s ("4.95 s") and one above ("49.7 s").
@@ -57,6 +57,11 @@ fn format_rounded(duration: Duration, step_millis: u64) -> String {
 pub fn spell_number(number: usize) -> String {
     let words = ["no", "one", "two", "three", "four", "five", "six", "seven"];
     words.get(number).map_or_else(|| number.to_string(), |word| (*word).into())
+}
+
+/// Spells out a count like [`spell_number`], and separates the thousands of a large one.
+pub fn spell_count(count: u32) -> String {
+    if count < 1_000 { spell_number(count as usize) } else { format_thousands(count.into()) }
 }
 
 /// Joins client names as possessives: "A’s", "A’s and B’s".

@@ -26,7 +26,15 @@ impl Chain {
             self.steps
                 .retain(|step| !matches!(step.kind, StepKind::Ending(_, Ending::Completes(None))));
         }
-        self.with_first_step(begins_with_rival.then_some(start))
+        let mut chain = self.with_first_step(begins_with_rival.then_some(start));
+        if let Some(StepKind::Rival(_, Rival::Skips { period, is_first, .. })) =
+            chain.steps.first_mut().map(|first| &mut first.kind)
+            && Some(*period) == holder.attempt.period
+        {
+            *is_first = true;
+            chain.mark_job_started();
+        }
+        chain
     }
 
     /// Inserts the start of a job, if there is room.
@@ -35,18 +43,23 @@ impl Chain {
             self.steps.len() < Chain::MAX_STEPS
                 && self.steps.iter().all(|step| start.event < step.event)
         }) {
-            for step in &mut self.steps {
-                if let StepKind::Disruption(
-                    _,
-                    Disruption::Fault { progress: progress @ Progress::Working, .. },
-                ) = &mut step.kind
-                {
-                    *progress = Progress::Started;
-                }
-            }
+            self.mark_job_started();
             self.steps.insert(0, start);
         }
         self
+    }
+
+    /// Keeps later steps from saying again that the holder starts its job.
+    fn mark_job_started(&mut self) {
+        for step in &mut self.steps {
+            if let StepKind::Disruption(
+                _,
+                Disruption::Fault { progress: progress @ Progress::Working, .. },
+            ) = &mut step.kind
+            {
+                *progress = Progress::Started;
+            }
+        }
     }
 }
 
@@ -81,7 +94,11 @@ impl ChainBuilder<'_> {
             later.iter().all(|job| tenure.span.contains(job.due))
         };
         let blocker = run.tenures.iter().find(blocks_all);
-        let missed = blocker.map_or(Missed::None, |_| Missed::Streak(streak.len()));
+        let missed = match (blocker, streak) {
+            (None, _) => Missed::None,
+            (Some(_), [_]) => Missed::One,
+            (Some(_), _) => Missed::Streak,
+        };
         // The last job that is due and over while the lock is held shows the whole series.
         let period = run.setup().workload.period().unwrap_or_default();
         let last = streak
@@ -111,19 +128,27 @@ impl ChainBuilder<'_> {
             let skips: Vec<usize> =
                 (0..run.trace.events.len()).filter(is_skip).take(Chain::MAX_STEPS - 1).collect();
             let missed =
-                |event| if skips.last() == Some(event) { Missed::Streak(1) } else { Missed::None };
+                |event| if skips.last() == Some(event) { Missed::One } else { Missed::None };
             let skips = skips.iter().map(|event| rival::skip_at(run, *event, missed(event)));
             return Some(Chain::new(
                 skips.chain([Some(fault_step(&run.trace.causes[request.fault]))]),
                 None,
             ));
         }
-        let denial = run.denial(run.attempt_of(skip.event));
-        let at = run.trace.events[skip.event].at;
-        let last = run.tenures.iter().rposition(|tenure| tenure.event < skip.event);
-        let is_withheld = denial.is_some_and(|denial| denial.blocker == Blocker::LockDelay);
-        let Some(index) = last.filter(|&index| is_withheld || run.tenures[index].span.contains(at))
-        else {
+        let is_denied = matches!(
+            skip.kind,
+            StepKind::Rival(_, Rival::Skips { blocker: Some(SkipCause::Denied(_)), .. })
+        );
+        let denial = run.denial(run.attempt_of(skip.event)).filter(|_| is_denied);
+        let last = run.tenures.iter().rposition(|tenure| {
+            tenure.event < denial.map_or(skip.event, |denial| denial.next_event)
+        });
+        // A client that is still busy with its previous job has not asked.
+        let is_blocked = |index: &usize| match denial {
+            Some(denial) => denial.blocker != Blocker::SplitVote,
+            None => run.tenures[*index].end.is_none_or(|end| skip.event < end.event),
+        };
+        let Some(index) = last.filter(is_blocked) else {
             return self.waiter(skip, None);
         };
         let holder = self.holder(index);

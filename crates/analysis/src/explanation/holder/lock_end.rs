@@ -5,11 +5,17 @@ use locksim_model::causes::{
 };
 use locksim_model::event::{LockEndReason, MessageTopic};
 use locksim_model::fact::MessageFate;
-use locksim_model::{Event, EventKind, Fault, FaultKind, RenewalPolicy, Target};
+use locksim_model::{Duration, Event, EventKind, Fault, FaultKind, RenewalPolicy, Target};
 
 use super::{Fate, Holder};
 use crate::diagnosis::Cause;
-use crate::explanation::step::{Disruption, ExpiryCause, ExpiryTimer, LockEnd, Step, StepKind};
+use crate::explanation::downtime::is_significant;
+use crate::explanation::step::{
+    Disruption, ExpiryCause, ExpiryTimer, ExpiryTiming, LockEnd, Step, StepKind,
+};
+
+/// The least time by which a service must be late to notice an expiry for a step to say so.
+const MIN_LATENESS: Duration = Duration::from_millis(400);
 
 /// What happened to a holder, and why its lease then passed.
 type Lapse = (Option<Step>, ExpiryCause);
@@ -122,10 +128,21 @@ impl Holder<'_> {
         let (disruption, cause) = match failure {
             _ if has_stopped || !self.is_used() => self.abandonment(period, failure),
             _ if !renews => self.overrun(period),
-            Some(fault) => (
-                Some(self.disruption(fault, self.stops_renewals(fault))),
-                self.silence(fault, period),
-            ),
+            Some(fault) => {
+                // The service is back in time for a renewal, but the library has stopped sending them.
+                let recovery = fault.end_event.filter(|end| Some(*end) < self.end_event);
+                let detects_loss = |event: &Event| {
+                    self.attempt.includes(event)
+                        && matches!(event.kind, EventKind::LossDetected { .. })
+                };
+                let loss = run.next_event(self.tenure.event, detects_loss);
+                let cause = if loss.is_some() && loss < recovery {
+                    ExpiryCause::GivenUp
+                } else {
+                    self.silence(fault, period)
+                };
+                (Some(self.disruption(fault, self.stops_renewals(fault))), cause)
+            }
             None if has_given_up => (
                 self.caused_by(self.obstacle(MessageTopic::Renewal, self.tenure.span.from)),
                 ExpiryCause::GivenUp,
@@ -156,8 +173,39 @@ impl Holder<'_> {
             restarted_by: period.restarted_by.filter(|_| end.outage.is_none()).map(kind_of),
             is_in_outage: end.outage.is_some(),
             on_all_servers: run.multi_server_count() == Some(expired.count()),
+            timing: self.expiry_timing(cause, end, period),
         };
         self.ended(disruption, LockEnd::Expired { cause, timer })
+    }
+
+    /// Returns when the lock of a holder that has stopped expires, if others are waiting for that and
+    /// the duration of the lease alone would mislead.
+    fn expiry_timing(
+        &self,
+        cause: ExpiryCause,
+        end: LockEndCause,
+        period: LeasePeriod,
+    ) -> Option<ExpiryTiming> {
+        let (profile, noticed_at) = (self.run.setup().profile(), self.tenure.span.to);
+        let has_stopped = matches!(
+            cause,
+            ExpiryCause::Dead | ExpiryCause::NotReleased | ExpiryCause::ReleaseLost { .. }
+        );
+        let is_plain =
+            period.restarted_by.or(end.outage).is_none() && !profile.is_timed_by_waiters();
+        if !has_stopped || !is_plain || self.run.workload().is_scheduled() {
+            return None;
+        }
+        let (whole, remainder) =
+            (noticed_at.since(period.lease.from), noticed_at.since(self.attempt.hold_ended_at));
+        let lateness = noticed_at.since(period.until);
+        if !profile.scan_period.is_zero() && lateness >= MIN_LATENESS && lateness * 20 > whole {
+            Some(ExpiryTiming::NoticedLate { expired_at: period.until, noticed_at })
+        } else {
+            let is_shorter = is_significant(whole.saturating_sub(remainder), whole);
+            (is_shorter && self.run.workload().is_leader())
+                .then_some(ExpiryTiming::Remainder(remainder))
+        }
     }
 
     /// Explains the expiry of a lock that its holder does not use. `failure` has stopped its renewals.
@@ -187,7 +235,11 @@ impl Holder<'_> {
                     ExpiryCause::Unused,
                 );
             }
-            (Some(_), _) => (lost_release, ExpiryCause::ReleaseLost),
+            (Some(_), _) => {
+                let mut releases = self.run.failed_messages(attempt, MessageTopic::Release);
+                let is_retried = releases.any(|streak| streak.first < streak.last);
+                (lost_release, ExpiryCause::ReleaseLost { is_retried })
+            }
             _ if let Some(partition) = failure.filter(|observed| {
                 observed.fault.kind == FaultKind::Partition
                     && observed.span.contains(self.tenure.span.to)
@@ -198,6 +250,16 @@ impl Holder<'_> {
             _ if is_deferred => (failure, ExpiryCause::MinimumHold),
             _ if self.is_release_late() => (failure.or(self.stall()), ExpiryCause::SlowRelease),
             _ => (failure.or(self.stall()), ExpiryCause::NotReleased),
+        };
+        let setup = self.run.setup();
+        let is_canceled = attempt.shut_down_at.is_some()
+            || self.run.workload().is_leader()
+            || self.run.abandoned_renewal(attempt).is_some();
+        let keeps_on_cancel = setup.profile().is_timed_by_waiters() && !setup.releases_at_shutdown;
+        let cause = if cause == ExpiryCause::NotReleased && is_canceled && keeps_on_cancel {
+            ExpiryCause::NoReleaseOnCancel
+        } else {
+            cause
         };
         let aborts = attempt.aborted.is_some();
         (fault.map(|fault| self.disruption(fault, aborts && self.stops_renewals(fault))), cause)

@@ -237,8 +237,14 @@ impl<'a> Holder<'a> {
             _ => None,
         });
         let progress = progress.unwrap_or(Progress::Requested);
-        let disruption =
-            Disruption::Fault { fault: *fault, progress, stops_renewals, lease_left: None };
+        let long_work = self.long_work_duration().filter(|_| stops_renewals && fault.is_outage());
+        let disruption = Disruption::Fault {
+            fault: *fault,
+            progress,
+            stops_renewals,
+            lease_left: None,
+            long_work,
+        };
         Step { event: fault.event, kind: StepKind::Disruption(self.client, disruption) }
     }
 
@@ -258,11 +264,14 @@ impl<'a> Holder<'a> {
         fault.map(|fault| self.disruption(fault, false))
     }
 
-    fn long_work(&self) -> Option<Step> {
+    fn long_work_duration(&self) -> Option<Duration> {
         let work = self.run.setup().clients[self.client].work;
         let is_long = work > LONG_WORK.min(self.run.setup().granted_lease() / 2);
-        self.acquisition(Disruption::LongWork(work))
-            .filter(|_| is_long && !self.run.workload().is_leader())
+        (is_long && !self.run.workload().is_leader()).then_some(work)
+    }
+
+    fn long_work(&self) -> Option<Step> {
+        self.acquisition(Disruption::LongWork(self.long_work_duration()?))
     }
 
     /// Returns whether the client learns of the grant while it still has the lock.

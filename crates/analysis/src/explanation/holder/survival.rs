@@ -46,7 +46,9 @@ impl Holder<'_> {
             // A renewal that is merely postponed decides nothing.
             Some((
                 _,
-                Protection::LongerLease { kind: FaultKind::Pause, .. } | Protection::Renewal,
+                Protection::LongerLease { kind: FaultKind::Pause, .. }
+                | Protection::LongerLease { renews: false, .. }
+                | Protection::Renewal,
             )) if self.attempt.aborted.is_none() && fault.is_some() => {
                 disruption = self.caused_by(fault)
             }
@@ -134,13 +136,16 @@ impl Holder<'_> {
                 && (observed.fault.kind == FaultKind::Hang
                     || observed.fault.target.writer().is_some())
         };
+        // A renewal saves nothing if the first lease would have been enough.
+        let needs_renewal = run.workload().is_leader()
+            || self.attempt.hold_ended_at.since(self.tenure.span.from) > lease;
         match fault.filter(|_| survived.is_some()) {
-            Some(stall) if stalls_only_work(stall) => Some((
+            Some(stall) if needs_renewal && stalls_only_work(stall) => Some((
                 renewal.unwrap_or(shown).min(shown),
                 Protection::RenewalDuring(stall.fault.kind),
             )),
             Some(observed) if observed.span.duration() < lease => {
-                let renews = own_event(shown, is_renewal).is_some();
+                let renews = needs_renewal && own_event(shown, is_renewal).is_some();
                 Some((shown, Protection::LongerLease { kind: observed.fault.kind, renews }))
             }
             _ if self.attempt.hold_ended_at.since(self.tenure.span.from) > lease => {

@@ -309,8 +309,7 @@ impl RecordLock {
                 } else {
                     interval + context.random.backoff_up_to(RecordRules::max_jitter(interval))
                 };
-                let retry_in =
-                    self.options.is_blocking.then_some(retry_in / self.rules.polls_per_interval);
+                let retry_in = self.options.is_blocking.then_some(retry_in);
                 Some(LockEvent::Denied { grants: 0, replies, retry_in })
             }
             Role::Holder | Role::SteppedDown => {

@@ -117,10 +117,16 @@ fn describe_repeat(repeat: Repetition) -> String {
             let campaigns = if count == 1 { "campaign" } else { "campaigns" };
             format!("Client {client} loses {count} more {campaigns} in the same way.")
         }
-        Repetition::Updates { client, count, varies } => {
+        Repetition::Updates { client, count, varies, overwrites } => {
             let updates = if count == 1 { "update" } else { "updates" };
-            let result = if varies { "like its earlier ones" } else { "with the same result" };
-            format!("Client {client} performs {count} more {updates} {result}.")
+            let result = match overwrites {
+                0 if varies => " like its earlier ones".into(),
+                0 => " with the same result".into(),
+                1 if count == 1 => ", in which another write is lost".into(),
+                _ if overwrites == count => ", and in each, another write is lost".into(),
+                _ => format!(", and in {overwrites} of them, another write is lost"),
+            };
+            format!("Client {client} performs {count} more {updates}{result}.")
         }
     }
 }

@@ -15,6 +15,14 @@ pub fn describe_omission(omission: OmissionKind, trace: &Trace) -> String {
         OmissionKind::LossReport(client) => format!(
             "{client}’s renewal is denied, but its library keeps retrying and does not tell {client}."
         ),
+        OmissionKind::HungRequest(client, until) => format!(
+            "Client {client} could acquire the lock now, but its last request hangs until {}.",
+            format_instant(until)
+        ),
+        OmissionKind::NextPoll(client, until) => format!(
+            "Client {client} could acquire the lock now, but does not ask before {}.",
+            format_instant(until)
+        ),
         OmissionKind::Jobs { first, last: None } => {
             format!("Job {first} is missed, as every later job will be.")
         }

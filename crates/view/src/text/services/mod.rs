@@ -62,12 +62,23 @@ pub struct MechanismText {
     pub replication: &'static str,
     /// Why a lock can outlive its lease. `None` if only latency lets it.
     pub late_expiry: Option<&'static str>,
+    /// What renews a lease in the background, as in "A’s *library*".
+    pub renewer: &'static str,
+    /// What becomes of a dead holder's lock until it expires, after "cannot tell a dead client from a slow one".
+    pub until_expiry: &'static str,
     /// Says that a lock with the given lease expires.
     pub expiry: fn(Duration) -> String,
 }
 
 fn lease_expires(lease: Duration) -> String {
     format!("the {} lease expires", format_exact(lease))
+}
+
+/// Returns whether waiters join a queue. Those of Consul and Patroni watch the key and race for it, and
+/// only the model lines them up.
+pub fn has_queue(setup: &Setup) -> bool {
+    setup.service.kind() != ServiceKind::Consul
+        && setup.client_rules.sessions().takeover_delay.is_zero()
 }
 
 /// Says by which clock a lease expires, as in "Redis expires keys by its wall clock".

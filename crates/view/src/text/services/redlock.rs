@@ -18,6 +18,8 @@ pub static TEXT: ServiceText = ServiceText {
         failover: "a Redis server restarts",
         replication: "Redlock’s servers do not replicate",
         late_expiry: None,
+        renewer: "library",
+        until_expiry: "and waits",
         expiry: super::lease_expires,
     },
     election: None,

@@ -1,12 +1,12 @@
 //! The step that says why a lease expires. Its text still needs an initial capital and a final period.
 
-use locksim_analysis::explanation::{ExpiryCause, ExpiryTimer};
+use locksim_analysis::explanation::{ExpiryCause, ExpiryTimer, ExpiryTiming};
 use locksim_model::protocol::RenewalRetry;
-use locksim_model::{ClientId, FaultKind};
+use locksim_model::{ClientId, FaultKind, Time};
 
 use super::VerdictWriter;
 use crate::text::faults::fault_noun;
-use crate::text::phrases::{format_duration, spell_number};
+use crate::text::phrases::{format_approx, format_duration, spell_number};
 
 impl VerdictWriter<'_> {
     pub(super) fn expiry(
@@ -18,16 +18,17 @@ impl VerdictWriter<'_> {
         use ExpiryCause::*;
         let (service, lease, reason) =
             (self.service.name, self.lease(), self.lapse(holder, cause, timer));
+        let mechanisms = &self.service.mechanisms;
         let mut expires = match timer.waiter {
             Some(waiter) => format!("{waiter} sees the Lease unchanged for {lease}"),
-            None => (self.service.mechanisms.expiry)(self.setup.granted_lease()),
+            None => (mechanisms.expiry)(self.setup.granted_lease()),
         };
         if timer.on_all_servers {
             expires += &format!(" on all {} servers", spell_number(self.setup.servers().into()));
         }
         let runs_next_job =
             self.run.workload().is_scheduled() && self.run.trace.outcome.missed == 0;
-        match (cause, timer.restarted_by.map(fault_noun), timer.waiter) {
+        let step = match (cause, timer.restarted_by.map(fault_noun), timer.waiter) {
             (FaultPlusWork { .. } | LateGrant { .. }, ..) => reason,
             (_, Some(fault), Some(waiter)) => format!(
                 "{reason}. Client {waiter} sees the last renewal only after the {fault}, and counts {lease} from then"
@@ -38,31 +39,55 @@ impl VerdictWriter<'_> {
             (Dead | Silenced(FaultKind::Pause | FaultKind::Partition), _, Some(waiter)) => format!(
                 "no server expires a Lease, but {waiter} sees it unchanged for {lease}, and may then take it over"
             ),
-            (ReleaseLost, ..) if runs_next_job => {
+            (ReleaseLost { .. }, ..) if runs_next_job => {
                 let next = if timer.is_in_outage {
                     "The outage ends before the next job is due"
                 } else {
                     "That is in time for the next job"
                 };
-                format!("{reason}, and no retry frees the lock before {expires}. {next}")
+                format!("{reason}, so the lock stays held until {expires}. {next}")
             }
-            (ReleaseLost, ..) if timer.is_in_outage => {
-                format!("{reason}, but that delays nobody: during the outage, {expires}")
+            (ReleaseLost { .. }, ..) if timer.is_in_outage => {
+                format!("{reason}, and the {lease} lease expires during the outage")
             }
-            (ReleaseLost, ..) => format!(
-                "{reason} and no retry gets through, so the lock stays held until {expires}"
-            ),
+            (ReleaseLost { .. }, ..) => format!("{reason}, so the lock stays held until {expires}"),
+            (NoReleaseOnCancel, ..) => format!("{reason}. The lock stays held until {expires}"),
+            (Silenced(_), ..)
+                if timer.is_in_outage && self.setup.profile().is_timed_by_waiters() =>
+            {
+                format!(
+                    "the other clients’ timers keep running during the outage, so to them, {holder}’s {lease} lease expires"
+                )
+            }
+            (Silenced(_), ..) if timer.is_in_outage => {
+                format!("{reason}, so {holder}’s {lease} lease is gone before the outage ends")
+            }
             (NotReleased | ExitBeforeGrant, ..) => {
                 format!("{reason}, so it stays held until {expires}")
             }
             (NotRenewed | SlowRelease, ..) => format!("{reason} when {expires}"),
-            (Dead, ..) => format!("{reason}, and waits until {expires}"),
+            (Dead, ..) => format!("{reason}, {} until {expires}", mechanisms.until_expiry),
             (MinimumHold, ..) => format!("{reason}, and before that {expires}"),
             (Unused, ..) => format!("{reason}, which blocks every client until {expires}"),
             (
                 Silenced(_) | Remainder(..) | NoRetry(_) | GivenUp | SlowRenewal | WriteInFlight,
                 ..,
             ) => format!("{reason}, so {expires}"),
+        };
+        let instant = |at: Time| format_approx(at.since(Time::ZERO));
+        match timer.timing {
+            None => step,
+            Some(ExpiryTiming::Remainder(time)) => format!(
+                "{step}. That takes another {}, because the lease runs from {holder}’s last contact with {}",
+                format_approx(time),
+                self.service.backend
+            ),
+            Some(ExpiryTiming::NoticedLate { expired_at, noticed_at }) => format!(
+                "{step}. That is at {}, but {}, and notices at {}",
+                instant(expired_at),
+                mechanisms.late_expiry.unwrap_or_default(),
+                instant(noticed_at)
+            ),
         }
     }
 
@@ -81,7 +106,7 @@ impl VerdictWriter<'_> {
                 format!("{holder}’s renewals do not reach the new primary")
             }
             Silenced(_) if timer.is_in_outage => {
-                format!("{service} does not extend leases during the outage")
+                format!("leases keep running while {} is down", self.service.backend)
             }
             Silenced(_) => format!("no renewal from {holder} succeeds in time"),
             Remainder(kind, left) => format!(
@@ -90,12 +115,17 @@ impl VerdictWriter<'_> {
                 fault_noun(kind)
             ),
             NoRetry(_) if self.setup.client_rules.keys().renewal_retry == RenewalRetry::Never => {
-                format!("{holder}’s library never retries a failed renewal")
+                format!(
+                    "{holder}’s {} never retries a failed renewal",
+                    self.service.mechanisms.renewer
+                )
             }
             NoRetry(kind) => {
                 format!("after the {}, {holder}’s library does not renew in time", fault_noun(kind))
             }
-            GivenUp => format!("{holder} has given up on the lock and no longer renews it"),
+            GivenUp => {
+                format!("{holder}’s library has given up on the lock and no longer renews it")
+            }
             SlowRenewal => format!("{holder}’s next renewal would come too late"),
             NotRenewed => format!("nothing renews the lock, and {holder} is not done"),
             FaultPlusWork { kind, rest, could_renew } => format!(
@@ -119,7 +149,13 @@ impl VerdictWriter<'_> {
             }
             Dead => format!("{service} cannot tell a dead client from a slow one"),
             NotReleased => format!("{holder} does not release the lock"),
-            ReleaseLost => format!("{holder}’s release fails"),
+            NoReleaseOnCancel => format!(
+                "{holder} does not release the lock, because ReleaseOnCancel is off by default"
+            ),
+            ReleaseLost { is_retried: true } => format!("{holder}’s release fails despite retries"),
+            ReleaseLost { is_retried: false } => {
+                format!("{holder}’s only attempt to release the lock fails")
+            }
             SlowRelease => format!("{holder} has stopped working, but its release has not arrived"),
             MinimumHold => format!(
                 "{holder} defers its release for a minimum hold of {}",

@@ -1,13 +1,16 @@
 //! The title of a verdict.
 
+use std::ops::RangeInclusive;
+
 use locksim_analysis::explanation::{Explanation, Headline, LeaderCondition, Step, StepKind, Tone};
+use locksim_model::event::Period;
 use locksim_model::{ClientId, WorkloadKind};
 
 use super::VerdictWriter;
 use crate::text::names::join_clients;
 use crate::text::phrases::{
     format_approx, format_duration, format_times, join_possessives, never_acquires_clause,
-    spell_number,
+    spell_count, spell_number,
 };
 
 impl VerdictWriter<'_> {
@@ -17,9 +20,10 @@ impl VerdictWriter<'_> {
         let keeps_lock =
             |step: &Step| matches!(step.kind, StepKind::LockKept(..)) && step.kind.is_luck();
         let suffix = match (explanation.tone, &explanation.headline) {
-            (Some(Tone::Luck), NothingLost | DataSafe(_) | JobsDone | LeaderRemains(_)) => {
-                ", but only by luck"
-            }
+            (
+                Some(Tone::Luck),
+                NothingLost | DataSafe(_) | UpdatesMissing { .. } | JobsDone | LeaderRemains(_),
+            ) => ", but only by luck",
             (Some(Tone::Luck), _) if explanation.chain.steps.iter().any(keeps_lock) => {
                 ", and the lock survives only by luck"
             }
@@ -29,9 +33,19 @@ impl VerdictWriter<'_> {
             (Some(Tone::Luck), _) => ", and only luck prevents a lost write",
             (Some(Tone::Safe), LateWrite(_)) => ", but nobody else could have run the job",
             (Some(Tone::Safe), NoLeader(_) | NoProgress(_)) => ", but nothing is lost",
-            (Some(Tone::Safe | Tone::Failure) | None, _) => "",
+            (None, Unknown) | (Some(Tone::Safe | Tone::Failure), _) => "",
+            (None, _) => ", but a real client would time out",
         };
         [&self.headline(&explanation.headline), suffix, "."].concat()
+    }
+
+    /// Returns what fails to happen to the emails of `jobs`.
+    fn missing_step(&self, jobs: RangeInclusive<Period>) -> &'static str {
+        let mut runs = self
+            .run
+            .attempts()
+            .filter(|attempt| attempt.period.is_some_and(|job| jobs.contains(&job)));
+        if runs.any(|attempt| attempt.write_sent_at.is_some()) { "delivered" } else { "sent" }
     }
 
     /// Returns a headline without its final period.
@@ -79,20 +93,27 @@ impl VerdictWriter<'_> {
             Headline::JobsBlocked(time) => {
                 format!("No other job starts for {}", format_approx(*time))
             }
-            Headline::JobMissed(job) => format!(
-                "Job {job}’s email {}",
-                if self
-                    .run
-                    .attempts()
-                    .any(|attempt| attempt.period == Some(*job) && attempt.write_sent_at.is_some())
-                {
-                    "is never delivered"
-                } else {
-                    "is never sent"
-                }
-            ),
-            Headline::JobsMissed(time) => {
-                format!("The job does not run for {}", format_duration(*time))
+            Headline::GivesUp { waiters, .. } if self.run.accepted_writes.is_empty() => {
+                format!("{} up waiting, and no update happens", clients_do(waiters, "give"))
+            }
+            Headline::GivesUp { waiters, late_writer: None } => {
+                format!("{} up waiting for the lock", clients_do(waiters, "give"))
+            }
+            Headline::GivesUp { waiters, late_writer: Some(writer) } => {
+                format!("{} up, and {writer} writes without the lock", clients_do(waiters, "give"))
+            }
+            Headline::JobMissed(job) => {
+                format!("Job {job}’s email is never {}", self.missing_step(*job..=*job))
+            }
+            Headline::JobsMissed(first, last) => {
+                let count = last.number() - first.number() + 1;
+                let period = self.setup.workload.period().unwrap_or_default();
+                format!(
+                    "The job does not run for {}, so {} emails are never {}",
+                    format_duration(period * count.into()),
+                    spell_count(count),
+                    self.missing_step(*first..=*last)
+                )
             }
             Headline::Stepdown { clients, condition } => {
                 let when = match condition {
@@ -108,6 +129,16 @@ impl VerdictWriter<'_> {
             Headline::LeaderRemains(client) => format!("Client {client} remains leader"),
             Headline::JobsDone => "Each email arrives once".into(),
             Headline::DataSafe(clients) => format!("{} safe", writes_are(clients)),
+            Headline::UpdatesMissing { stopped, safe } => {
+                let missing =
+                    if stopped.len() > 1 { "updates never happen" } else { "update never happens" };
+                let rest = match safe.len() {
+                    0 => String::new(),
+                    1 => format!(", and {} is safe", join_possessives(safe)),
+                    _ => ", and the others are safe".into(),
+                };
+                format!("{} {missing}{rest}", join_possessives(stopped))
+            }
             Headline::NothingLost => "Nothing is lost".into(),
             Headline::Unknown => "The outcome is unknown".into(),
         }
@@ -123,7 +154,7 @@ pub(super) fn clients_do(clients: &[ClientId], verb: &str) -> String {
 }
 
 /// Returns "A’s write is" or "A’s and B’s writes are", for the start of a sentence.
-pub(super) fn writes_are(clients: &[ClientId]) -> String {
+fn writes_are(clients: &[ClientId]) -> String {
     match clients.len() {
         0 | 1 => format!("{} write is", join_possessives(clients)),
         2 => format!("{} writes are", join_possessives(clients)),

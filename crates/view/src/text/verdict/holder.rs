@@ -102,10 +102,13 @@ impl VerdictWriter<'_> {
     pub(super) fn disruption(&self, holder: ClientId, disruption: Disruption) -> String {
         let profile = self.setup.profile();
         match disruption {
-            Disruption::Fault { fault, progress, stops_renewals, lease_left } => {
+            Disruption::Fault { fault, progress, stops_renewals, lease_left, long_work } => {
+                let work = long_work
+                    .map(|work| format!(". {holder}’s work takes {}", format_duration(work)));
                 let left = lease_left
                     .map(|left| format!(". Only {} of the lease is left", format_duration(left)));
                 self.fault_of_holder(holder, &fault, progress, stops_renewals)
+                    + &work.unwrap_or_default()
                     + &left.unwrap_or_default()
             }
             Disruption::None(job) => format!("{holder} acquires the lock and starts job {job}"),
@@ -340,8 +343,10 @@ impl VerdictWriter<'_> {
         format!(
             "{}, so nobody else can ever acquire it",
             match protection {
-                Protection::Renewal =>
-                    format!("{holder}’s library keeps renewing the lock in the background"),
+                Protection::Renewal => format!(
+                    "{holder}’s {} keeps renewing the lock in the background",
+                    self.service.mechanisms.renewer
+                ),
                 _ => self.protection(holder, protection),
             }
         )
@@ -366,8 +371,9 @@ impl VerdictWriter<'_> {
                 }
             }
             Protection::RenewalDuring(kind) => format!(
-                "the {} does not stop {holder}’s library from renewing the lease in the background",
-                fault_noun(kind)
+                "the {} does not stop {holder}’s {} from renewing the lease in the background",
+                fault_noun(kind),
+                mechanisms.renewer
             ),
             Protection::Keepalive => format!(
                 "an advisory lock has no lease. {backend} notices a silent client only through TCP keepalive, which takes {}",
@@ -379,7 +385,10 @@ impl VerdictWriter<'_> {
                 format!("{holder} finishes its work within the {lease} lease{renewal}")
             }
             Protection::Renewal => {
-                format!("{holder}’s library renews the {lease} lease in the background")
+                format!(
+                    "{holder}’s {} renews the {lease} lease in the background",
+                    mechanisms.renewer
+                )
             }
             Protection::NotRevoked { reason, .. } => {
                 match mechanisms.late_expiry.filter(|_| reason != Leeway::LaterStart) {
@@ -390,7 +399,9 @@ impl VerdictWriter<'_> {
                 }
             }
             Protection::NoExpiryWithoutLeader => {
-                format!("{backend} expires no lease while it is down")
+                format!(
+                    "the lease expires by {holder}’s clock, but {backend} expires no lease while it is down"
+                )
             }
             Protection::OtherClock => clock.into(),
             Protection::SmallClockError => {

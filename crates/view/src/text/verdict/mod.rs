@@ -9,11 +9,10 @@ mod outcome;
 use std::fmt;
 
 use locksim_analysis::Run;
-use locksim_analysis::explanation::{Explanation, Note, StepKind, Tone};
+use locksim_analysis::explanation::{Explanation, StepKind, Tone};
 use locksim_model::{Duration, Setup};
 use serde::{Deserialize, Serialize};
 
-use super::library::abort_override;
 use super::names::{nowrap_duration, nowrap_units, sentence_case};
 use super::phrases::threshold_below;
 use super::precision::format_exact;
@@ -90,11 +89,7 @@ pub fn verdict(run: &Run, explanation: &Explanation) -> Verdict {
         text: nowrap_units(&writer.step(&step.kind)),
         event: step.event,
     });
-    let (assumptions, notes): (Vec<&Note>, Vec<&Note>) =
-        notes.iter().partition(|note| matches!(note, Note::Assumption(_)));
-    let notes = (notes.into_iter().map(|note| writer.note(note)))
-        .chain(abort_override(run))
-        .chain(assumptions.into_iter().map(|note| writer.note(note)));
+    let notes = notes.iter().map(|note| writer.note(note));
     let causes = diagnosis.causes().into_iter().map(|cause| cause.to_query_text(&run.resolved));
     Verdict {
         title: writer.title(explanation),

@@ -9,13 +9,13 @@ use locksim_model::{ClientId, Time, WorkloadKind};
 use locksim_params::schema::name;
 use locksim_params::{ClientABehavior, Key};
 
-use super::headline::{clients_do, writes_are};
+use super::headline::clients_do;
 use super::{FENCING_GAP_NOTE, VerdictWriter, sentence};
 use crate::text::assumption::describe_assumption;
 use crate::text::faults::fault_clause;
 use crate::text::names::{join_with_and, storage_check_predicate};
 use crate::text::phrases::{
-    describe_rejection, format_approx, format_duration, format_times, spell_number,
+    describe_rejection, format_approx, format_duration, format_times, spell_count, spell_number,
 };
 use crate::text::settings::describe_setting;
 
@@ -41,21 +41,13 @@ impl VerdictWriter<'_> {
                 };
                 self.headline(headline) + &reason
             }
-            Note::LockStuck(holder, protection) => self.lock_stuck(*holder, *protection),
+            Note::WithoutFaults => "these settings cause the same kind of failure even without a fault".into(),
+Note::LockStuck(holder, protection) => self.lock_stuck(*holder, *protection),
             Note::Overwrite { writer, victim } => {
                 format!("{writer} also overwrites a write from {victim}")
             }
             Note::Rejection(rejected) => self.rejection_note(rejected),
-            Note::Restored(clients) => {
-                format!(
-                    "{} also overwritten, but a later write restores the data",
-                    writes_are(clients)
-                )
-            }
             Note::DeletedOtherKey { by, holder } => self.lock_end(*holder, LockEnd::DeletedBy(*by)),
-            Note::WaiterRetries(client) => {
-                format!("{client} gives up waiting, and later asks for the lock again")
-            }
             Note::RenewedOtherKey { by, holder } => {
                 format!("{by} renews {holder}’s key as its own")
             }
@@ -67,28 +59,27 @@ impl VerdictWriter<'_> {
                 "{client}’s renewal is denied, but that does not stop {client}: its library keeps retrying, and reports no loss before the lease would have expired"
             ),
             Note::Retry(client, outcome) => retry_clause(*client, *outcome),
-            Note::Rejections(count) if is_job => total(*count, "emails are dropped"),
-            Note::Rejections(count) => total(*count, "writes are rejected"),
-            Note::LostUpdates(count) => {
-                total(*count as usize, "writes replace data that their sender has not read")
-            }
             Note::FencingGap => return FENCING_GAP_NOTE.into(),
             Note::Protected => format!(
                 "storage {}, which protects the data at any timing",
                 storage_check_predicate(self.setup.check.kind())
             ),
-            Note::LuckyTiming if is_job => "this time, no email arrives twice".into(),
-            Note::LuckyTiming => "this time, no writes collide".into(),
+            Note::LuckyTiming(Some(overlap)) => format!(
+                "{} at the same time for {}, but happen not to overwrite each other",
+                clients_do(&overlap.clients, "work"),
+                format_approx(overlap.span.duration())
+            ),
+            Note::LuckyTiming(None) if is_job => "this time, no email arrives twice".into(),
+            Note::LuckyTiming(None) => "this time, no writes collide".into(),
             Note::UnguardedWrite(client) => format!(
                 "{client}’s {write} arrives late, when {client} can no longer rely on the lock, but happens to collide with no other"
             ),
             Note::OldPrimaryWrite(client) => format!(
                 "after the failover, {client} holds the lock only on the old primary, but its {write} happens to collide with no other"
             ),
-            Note::SparedWaiter { writer, lateness, waiter, victim } => format!(
-                "{writer} writes without the lock, {} after losing it. {victim}’s write would be lost if {waiter} had kept trying",
-                format_approx(*lateness)
-            ),
+            Note::SparedWaiter { waiter, victim } => {
+                format!("{victim}’s write would be lost if {waiter} had kept trying")
+            }
             Note::NeverResumes(client) => format!(
                 "that holds only because {client} never resumes. If it did, it would write its stale copy"
             ),
@@ -99,13 +90,10 @@ impl VerdictWriter<'_> {
             Note::MissesHolders(fault) => {
                 format!("{}, but no holder is affected", self.observed_fault(fault))
             }
-            Note::ConcurrentWork(overlap) => format!(
-                "{} at the same time for {}",
-                clients_do(&overlap.clients, "work"),
-                format_approx(overlap.span.duration())
-            ),
-            Note::RecurringMisses => "jobs keep being missed, even without a fault".into(),
-            Note::MissedJobs(count) => total(*count as usize, "jobs are missed"),
+            Note::RecurringMisses => self.recurring_misses(),
+            Note::MissedJobs(count) => format!("in total, {} jobs are missed", spell_count(*count)),
+            Note::MissedInLockDelay(job) => format!("job {job} is missed although the lock has ended, because the lock-delay is {}", format_duration(self.setup.profile().lock_delay())),
+Note::LatchRule => "with Curator, a leader steps down as soon as it is disconnected, even with abort=off".into(),
             Note::Stepdown(effect) => stepdown_clause(*effect).into(),
             Note::NoCandidates => {
                 "a leader that steps down does not campaign again, so no candidate is left".into()
@@ -121,6 +109,21 @@ impl VerdictWriter<'_> {
                 format_duration(self.run.trace.end.since(Time::ZERO))
             ),
         })
+    }
+
+    fn recurring_misses(&self) -> String {
+        let period = self.setup.workload.period().unwrap_or_default();
+        let reason = if self.setup.max_work_duration() > period {
+            "the work"
+        } else if self.setup.workload.min_hold() > period {
+            "the minimum hold"
+        } else {
+            return "jobs keep being missed, even without a fault".into();
+        };
+        format!(
+            "{reason} is longer than the period of {}, so jobs keep being missed",
+            format_duration(period)
+        )
     }
 
     fn rejection_note(&self, rejected: &RejectedWrite) -> String {
@@ -170,35 +173,25 @@ impl VerdictWriter<'_> {
     fn downtime(&self, downtime: &DowntimeNote) -> String {
         let DowntimeNote { duration, ref faults, ref causes, is_partial, .. } = *downtime;
         let (setup, profile) = (self.setup, self.setup.profile());
-        let describe = |cause: &DowntimeCause| {
-            Some(match cause {
-                DowntimeCause::Expiry => format!(
-                    "waiters are blocked until {}",
-                    (self.service.mechanisms.expiry)(setup.granted_lease())
-                ),
-                // The service's wording of the expiry includes it.
-                DowntimeCause::SessionGrace if causes.contains(&DowntimeCause::Expiry) => {
-                    return None;
-                }
-                DowntimeCause::SessionGrace | DowntimeCause::LateExpiry => {
-                    self.service.mechanisms.late_expiry?.into()
-                }
-                DowntimeCause::NoRelease => "the holder does not release the lock".into(),
-                DowntimeCause::MinimumHold => {
-                    format!("the minimum hold is {}", format_duration(setup.workload.min_hold()))
-                }
-                DowntimeCause::Keepalive => format!(
-                    "TCP keepalive takes {} to detect the unresponsive host",
-                    format_duration(profile.keepalive())
-                ),
-                DowntimeCause::LockDelay => {
-                    format!("the lock-delay is {}", format_duration(profile.lock_delay()))
-                }
-                DowntimeCause::Polling => format!("waiters poll only {}", self.polling_interval()),
-            })
+        let describe = |cause: &DowntimeCause| match cause {
+            DowntimeCause::Expiry => format!(
+                "waiters are blocked until {}",
+                (self.service.mechanisms.expiry)(setup.granted_lease())
+            ),
+            DowntimeCause::MinimumHold => {
+                format!("the minimum hold is {}", format_duration(setup.workload.min_hold()))
+            }
+            DowntimeCause::Keepalive => format!(
+                "TCP keepalive takes {} to detect the unresponsive host",
+                format_duration(profile.keepalive())
+            ),
+            DowntimeCause::LockDelay => {
+                format!("the lock-delay is {}", format_duration(profile.lock_delay()))
+            }
+            DowntimeCause::Polling => format!("waiters poll only {}", self.polling_interval()),
         };
         let faults = faults.iter().map(|fault| self.causes(&[*fault]));
-        let reasons: Vec<String> = faults.chain(causes.iter().filter_map(describe)).collect();
+        let reasons: Vec<String> = faults.chain(causes.iter().map(describe)).collect();
         let subject =
             if self.run.workload().is_leader() { "there is no leader" } else { "no work is done" };
         let (reasons, partly) = (join_with_and(&reasons), if is_partial { "partly " } else { "" });
@@ -208,10 +201,6 @@ impl VerdictWriter<'_> {
             Some(duration) => format!("{subject} for {duration}, {partly}because {reasons}"),
         }
     }
-}
-
-fn total(count: usize, what: &str) -> String {
-    format!("in total, {} {what}", spell_number(count))
 }
 
 fn reuse_clause(holder: ClientId, workload: WorkloadKind) -> String {
@@ -235,9 +224,11 @@ fn stepdown_clause(effect: StepdownEffect) -> &'static str {
             "a partitioned leader is right to step down, because it cannot tell whether another client has taken over"
         }
         StepdownEffect::TooLate => {
-            "the leader steps down only after its lease has expired, too late to be safe"
+            "the leader steps down only after its lease has expired, too late to be safe if another client had taken over"
         }
-        StepdownEffect::PreservedSafety => "stepping down trades availability for safety",
+        StepdownEffect::PreservedSafety => {
+            "continuing would have been unsafe, so the leader is right to step down. That trades availability for safety"
+        }
     }
 }
 

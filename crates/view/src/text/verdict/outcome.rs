@@ -11,67 +11,51 @@ use locksim_model::{ClientId, Duration, FaultKind, StorageCheckKind, Time};
 
 use super::{VerdictWriter, sentence};
 use crate::text::names::{join_with_and, sentence_case};
-use crate::text::phrases::{
-    describe_rejection, format_approx, format_duration, next_token_suffix, spell_number,
-};
+use crate::text::phrases::{describe_rejection, format_approx, format_duration, next_token_suffix};
 
 impl VerdictWriter<'_> {
     pub(super) fn rival(&self, client: ClientId, rival: &Rival) -> String {
         let (backend, profile) = (self.service.backend, self.setup.profile());
         match *rival {
-            Rival::AwaitsRelease(holder) => format!(
+            Rival::AwaitsRelease { holder, has_own_retry_loop: true } => format!(
+                "{} never waits, so {client}’s own code retries until {holder} releases the lock. Client {client} then reads {holder}’s line before adding its own",
+                self.service.name
+            ),
+            Rival::AwaitsRelease { holder, .. } => format!(
                 "{client} waits until {holder} releases the lock, so it reads {holder}’s line before adding its own"
             ),
+            Rival::LeadsAgain { leaderless } => format!(
+                "{client} reaches {backend} again, finds that it has kept the lock, and leads again{}",
+                leaderless.map(without_leader).unwrap_or_default()
+            ),
             Rival::Takeover(ref takeover) => self.takeover(client, takeover),
-            Rival::Skips { period, reason, blocker, missed } => {
-                let cause = match (reason, blocker) {
-                    (SkipReason::LockDenied, Some(SkipCause::Denied(Blocker::Holder(holder))))
-                        if holder == client =>
-                    {
-                        "its own lock is still held".into()
-                    }
-                    (SkipReason::LockDenied, Some(SkipCause::Denied(Blocker::Holder(holder)))) => {
-                        format!("{holder} still holds the lock")
-                    }
-                    (SkipReason::LockDenied, Some(SkipCause::FormerHolder(holder))) => {
-                        format!("{holder} holds the lock when {client} asks")
-                    }
-                    (SkipReason::LockDenied, Some(SkipCause::Denied(Blocker::LockDelay))) => {
-                        "the lock-delay is not over".into()
-                    }
-                    (_, Some(SkipCause::OwnRelease)) => {
-                        "it is still trying to release the lock of its previous job".into()
-                    }
-                    (SkipReason::LockDenied, None) if profile.is_once_per_period() => {
-                        "the lock records that the job has already run".into()
-                    }
-                    (SkipReason::LockDenied, _) => "it cannot acquire the lock".into(),
-                    (SkipReason::ServiceUnavailable, _) => format!("it cannot reach {backend}"),
-                    (SkipReason::Busy | SkipReason::FixedDelay, _) => {
-                        "its previous job has not finished".into()
-                    }
-                    (SkipReason::LockLeaked, _) => "it has never released the lock".into(),
-                };
-                match missed {
-                    Missed::None
-                        if matches!(
-                            (reason, blocker),
-                            (SkipReason::LockDenied, Some(SkipCause::Denied(Blocker::Holder(_))))
-                        ) =>
-                    {
-                        format!(
-                            "{client} skips job {period}, because {cause} when {client}’s timer fires"
-                        )
-                    }
-                    Missed::None => format!("{client} skips job {period}, because {cause}"),
-                    Missed::Streak(1) => format!(
+            Rival::Skips {
+                period,
+                blocker: Some(SkipCause::Denied(Blocker::Holder(holder))),
+                missed: missed @ (Missed::None | Missed::One),
+                is_first: true,
+                ..
+            } if holder != client => {
+                let retry =
+                    if missed == Missed::One { ", and nobody retries a skipped job" } else { "" };
+                format!(
+                    "{holder} acquires the lock for job {period}, so {client} skips that job{retry}"
+                )
+            }
+            Rival::Skips { period, reason, blocker, missed, .. } => {
+                let cause = self.skip_cause(client, reason, blocker);
+                match (missed, blocker) {
+                    (Missed::None, Some(SkipCause::Denied(Blocker::Holder(_)))) => format!(
+                        "{client} skips job {period}, because {cause} when {client}’s timer fires"
+                    ),
+                    (Missed::None, _) => format!("{client} skips job {period}, because {cause}"),
+                    (Missed::One, _) => format!(
                         "{client} skips job {period} because {cause}, and nobody retries a skipped job"
                     ),
-                    Missed::Streak(count) => format!(
-                        "{client} keeps skipping its job because {cause}. In all, {} jobs in a row are missed",
-                        spell_number(count)
+                    (Missed::Streak, _) => format!(
+                        "{client} keeps skipping its job because {cause}, and nobody retries a skipped job"
                     ),
-                    Missed::Forever => {
+                    (Missed::Forever, _) => {
                         format!("{client} skips job {period} and every later one, because {cause}")
                     }
                 }
@@ -109,18 +93,58 @@ impl VerdictWriter<'_> {
             Rival::LosesSession { is_assumed: false } => {
                 format!("{client}’s session ends before it can use the lock, so it stops waiting")
             }
-            Rival::UnusedGrant => {
-                format!(
-                    "{client}’s entry is still in the queue, so {backend} grants the lock to a client that has given up"
-                )
+            Rival::UnusedGrant { is_restarted } => {
+                let survival = if is_restarted {
+                    format!(
+                        "{backend}’s new leader has reset every lease, so {client}’s entry survives"
+                    )
+                } else {
+                    format!("{client}’s entry has not expired yet")
+                };
+                format!("{survival}, and the lock goes to a client that has given up")
             }
             Rival::WaitsForever => format!("{client} requests the lock, but never succeeds"),
         }
     }
 
+    fn skip_cause(
+        &self,
+        client: ClientId,
+        reason: SkipReason,
+        blocker: Option<SkipCause>,
+    ) -> String {
+        match (reason, blocker) {
+            (_, Some(SkipCause::Denied(Blocker::Holder(holder)))) if holder == client => {
+                "its own lock is still held".into()
+            }
+            (_, Some(SkipCause::Denied(Blocker::Holder(holder)))) => {
+                format!("{holder} still holds the lock")
+            }
+            (_, Some(SkipCause::Denied(Blocker::LockDelay))) => "the lock-delay is not over".into(),
+            (_, Some(SkipCause::Denied(Blocker::SplitVote))) => {
+                "other clients’ keys leave it no majority".into()
+            }
+            (_, Some(SkipCause::OwnRelease)) => {
+                "it is still trying to release the lock of its previous job".into()
+            }
+            (SkipReason::LockDenied, None) if self.setup.profile().is_once_per_period() => {
+                "the lock records that the job has already run".into()
+            }
+            (SkipReason::LockDenied, _) => "it cannot acquire the lock".into(),
+            (SkipReason::ServiceUnavailable, _) => {
+                format!("it cannot reach {}", self.service.backend)
+            }
+            (SkipReason::Busy | SkipReason::FixedDelay, _) => {
+                "its previous job has not finished".into()
+            }
+            (SkipReason::LockLeaked, _) => "it has never released the lock".into(),
+        }
+    }
+
     fn takeover(&self, client: ClientId, takeover: &Takeover) -> String {
-        let Takeover { predecessor, delay, wait, ref servers, tokens, overlaps, action } =
-            *takeover;
+        let Takeover {
+            predecessor, delay, leaderless, ref servers, tokens, overlaps, action, ..
+        } = *takeover;
         let is_leader = self.run.workload().is_leader();
         if let RivalAction::RepeatsJob { period, skew: Some(skew) } = action
             && delay.is_none()
@@ -131,9 +155,11 @@ impl VerdictWriter<'_> {
                 format_approx(skew)
             );
         }
-        let subject = self.waiter(client, delay, wait);
+        let subject = self.waiter(client, takeover);
+        let gap = leaderless.map(without_leader);
         let acquires = match servers.as_slice() {
             [] if client == predecessor => "acquires the lock again".into(),
+            [] if gap.is_some() => "takes over".into(),
             [] if is_leader => "takes over as leader".into(),
             [] => "acquires the lock".into(),
             _ => {
@@ -178,56 +204,73 @@ impl VerdictWriter<'_> {
         } else {
             remark.into()
         };
-        format!("{subject} {acquires}{}{deed}{remark}", token.unwrap_or_default())
+        let comma = if gap.is_some() && !deed.is_empty() { "," } else { "" };
+        format!(
+            "{subject} {acquires}{}{}{comma}{deed}{remark}",
+            token.unwrap_or_default(),
+            gap.unwrap_or_default()
+        )
     }
 
     /// Returns the start of a sentence about a client that acquires the lock after a delay.
-    fn waiter(
-        &self,
-        client: ClientId,
-        delay: Option<TakeoverDelay>,
-        wait: Option<Duration>,
-    ) -> String {
+    fn waiter(&self, client: ClientId, takeover: &Takeover) -> String {
         let lock_delay = format_duration(self.setup.profile().lock_delay());
         let (backend, interval) = (self.service.backend, self.polling_interval());
-        match (delay, wait.map(format_approx)) {
-            (None, None) => client.to_string(),
-            (None, Some(wait)) => format!("after waiting {wait}, {client}"),
+        let who = if takeover.has_own_retry_loop {
+            format!("{client}, whose own code keeps trying,")
+        } else {
+            client.to_string()
+        };
+        let predecessor = takeover.predecessor;
+        let release = |wait: Option<String>| match wait {
+            None => {
+                format!(
+                    "once {backend} is back, the next retry of {predecessor}’s release gets through, and {who}"
+                )
+            }
+            Some(wait) => format!(
+                "{predecessor}’s release gets through at its first retry after {backend} is back. After waiting {wait}, {who}"
+            ),
+        };
+        match (takeover.delay, takeover.wait.map(format_approx)) {
+            (None, None) => who,
+            (None, Some(wait)) => format!("after waiting {wait}, {who}"),
+            (Some(TakeoverDelay::LockDelay), None) if takeover.leaderless.is_some() => {
+                format!("a lock-delay of {lock_delay} follows, so {who}")
+            }
             (Some(TakeoverDelay::LockDelay), None) => {
-                format!("after the {lock_delay} lock-delay, {client}")
+                format!("after the {lock_delay} lock-delay, {who}")
             }
             (Some(TakeoverDelay::LockDelay), Some(wait)) => {
-                format!(
-                    "a lock-delay of {lock_delay} follows. After waiting {wait} in all, {client}"
-                )
+                format!("a lock-delay of {lock_delay} follows. After waiting {wait} in all, {who}")
             }
-            (Some(TakeoverDelay::Outage), None) => format!("once {backend} is back, {client}"),
-            (Some(TakeoverDelay::Outage), Some(wait)) => {
-                format!(
-                    "{client} can do nothing until {backend} is back, and notices that only at its next retry. After waiting {wait}, it"
-                )
+            (Some(TakeoverDelay::Outage { hung_request, next_poll }), _) => {
+                match (hung_request.map(format_approx), next_poll.map(format_approx)) {
+                    (None, None) => format!("once {backend} is back, {who}"),
+                    (None, Some(sleep)) => {
+                        format!("at its next try, {sleep} after {backend} is back, {who}")
+                    }
+                    (Some(hang), None) => format!(
+                        "{client}’s last request hangs until its timeout, {hang} after {backend} is back. Then {who}"
+                    ),
+                    (Some(hang), Some(sleep)) => format!(
+                        "{client}’s last request hangs until its timeout, {hang} after {backend} is back. At its next poll, {sleep} later, {who}"
+                    ),
+                }
             }
-            (Some(TakeoverDelay::BlockedRelease), None) => {
-                format!(
-                    "once {backend} is back, the next retry of the release gets through, and {client}"
-                )
-            }
-            (Some(TakeoverDelay::BlockedRelease), Some(wait)) => format!(
-                "the release gets through at its first retry after {backend} is back. After waiting {wait}, {client}"
+            (Some(TakeoverDelay::BlockedRelease), wait) => release(wait),
+            (Some(TakeoverDelay::SuspendedLease), wait) => format!(
+                "{backend} expires no lease while it is down. {}",
+                sentence_case(&release(wait))
             ),
-            (Some(TakeoverDelay::SuspendedLease), _) => {
-                let release = self.waiter(client, Some(TakeoverDelay::BlockedRelease), wait);
-                format!("{backend} expires no lease while it is down. {}", sentence_case(&release))
-            }
             (Some(TakeoverDelay::Polling), None) => {
-                format!("{client} polls only {interval}. At its next poll, it")
+                format!("{who} polls only {interval}. At its next poll, it")
             }
             (Some(TakeoverDelay::Polling), Some(wait)) => {
-                format!("{client} polls only {interval}. After waiting {wait}, it")
+                format!("{who} polls only {interval}. After waiting {wait}, it")
             }
         }
     }
-
     pub(super) fn ending(&self, client: ClientId, ending: Ending) -> String {
         let is_job = self.run.workload().is_scheduled();
         match ending {
@@ -269,7 +312,7 @@ impl VerdictWriter<'_> {
                 } else {
                     "while it holds the lock"
                 };
-                let success = match (is_job, fault) {
+                match (is_job, fault) {
                     (true, _) => format!(
                         "{client} does not need {} to send the email, and sends it {in_time}",
                         self.service.backend
@@ -280,8 +323,7 @@ impl VerdictWriter<'_> {
                     (false, _) => {
                         format!("storage is still up, so {client} writes {in_time}")
                     }
-                };
-                format!("{success}. Only its release is stuck")
+                }
             }
             Ending::Recovers => match self.setup.renewal_deadline() {
                 Some(deadline) => format!(
@@ -456,4 +498,8 @@ impl VerdictWriter<'_> {
             (StopReason::NoReply, _) => "storage does not reply to its write".into(),
         }
     }
+}
+
+fn without_leader(time: Duration) -> String {
+    format!(" after {} without a leader", format_approx(time))
 }

@@ -141,7 +141,7 @@ fn examples_are_canonical_and_have_verdicts_that_their_text_describes() {
     let expected = [
         "lock: Nothing is lost.",
         "crash: Client B never acquires the lock.",
-        "lease: Client B never acquires the lock. Nothing is lost.",
+        "lease: Client B never acquires the lock. A’s update never happens, and B’s is safe.",
         "pause: Nothing is lost. B’s write is lost.",
         "renewal: B’s write is lost. Nothing is lost.",
         "missed-renewal: A’s write is lost. Nothing is lost.",

@@ -45,7 +45,7 @@ fn assumption_that_a_library_overrides_is_not_named() {
 #[test]
 fn outage_that_keeps_connections_is_not_a_restart() {
     assert_explains(
-        "service=postgres&scenario=outage",
+        "service=postgres&scenario=outage&work=12",
         &["is unresponsive", "not a restart", "outage-mode=forget"],
         &["is down"],
     );
@@ -55,7 +55,7 @@ fn outage_that_keeps_connections_is_not_a_restart() {
 fn waiting_for_shedlock_takes_a_loop() {
     assert_explains(
         "service=shedlock&scenario=normal",
-        &["own code retries", "ShedLock never waits"],
+        &["ShedLock never waits", "own code retries"],
         &[],
     );
 }

@@ -73,17 +73,17 @@ fn write_after_a_reacquisition_has_the_lock() {
 fn outage_stops_the_release_but_not_the_write() {
     assert_explains(
         "service=redis&scenario=outage",
-        &["Storage is still up", "release is stuck"],
+        &["Storage is still up", "A’s release fails"],
         &[],
     );
 }
 
 #[test]
-fn wait_for_an_outage_is_not_blamed_on_polling() {
+fn wait_after_an_outage_is_split_between_the_hung_request_and_the_next_poll() {
     assert_explains(
         "service=kubernetes&scenario=outage&lease=15&pause=36.5",
-        &["until the API server is back"],
-        &["poll"],
+        &["hangs until its timeout, 4.6 s after the API server is back", "next poll, 3 s later"],
+        &["polls only"],
     );
 }
 
@@ -91,7 +91,10 @@ fn wait_for_an_outage_is_not_blamed_on_polling() {
 fn late_write_spares_only_a_waiter_that_gave_up() {
     assert_explains(
         "library=node-redlock&scenario=overrun",
-        &["3.1 s after losing it", "would be lost if B had kept trying"],
+        &[
+            "Client B gives up, and A writes without the lock.",
+            "would be lost if B had kept trying",
+        ],
         &[],
     );
 }
@@ -167,7 +170,7 @@ fn headline_of_a_narrow_escape_says_luck() {
 #[test]
 fn short_pause_only_postpones_the_renewal() {
     assert_explains(
-        "pause=3",
+        "pause=3&work=3",
         &["Nothing is lost. [safe]", "renews it after it resumes"],
         &["cannot renew"],
     );
@@ -317,7 +320,7 @@ fn delayed_email_is_not_said_to_be_sent_without_the_lock() {
 #[test]
 fn renewal_after_a_reconnect_is_what_keeps_the_lock() {
     assert_explains(
-        "library=curator&scenario=delay&lease=30&pause=29",
+        "library=curator&scenario=delay&lease=30&pause=29.8",
         &["from renewing"],
         &["outlasts"],
     );
@@ -354,7 +357,7 @@ fn leaders_that_restore_their_writes_are_not_said_to_lose_them() {
 fn release_that_arrives_after_the_expiry_is_not_said_to_be_lost() {
     assert_explains(
         "service=redis&workload=cron&scenario=outage",
-        &["no retry frees the lock before", "before the next job"],
+        &["release fails despite retries", "before the next job"],
         &["never"],
     );
 }

@@ -1,7 +1,7 @@
 //! Tests that the verdict reports the duration of any downtime and explains what caused it.
 
 use locksim_analysis::explain;
-use locksim_model::engine::{StepBudget, WhatIf};
+use locksim_model::engine::{StepBudget, World};
 use locksim_model::{Duration, WorkloadKind};
 use locksim_test_support::{query_string, run, run_query, sample, sweep, workload_setups};
 
@@ -83,7 +83,7 @@ fn verdict_names_fault_behind_downtime_and_client_that_took_over() {
         ),
         (
             "leader&retry-work=on&faults=pause:A:3:20,crash:B:60",
-            "lease expires. Client A takes over",
+            "last contact with etcd. Client A takes over",
         ),
         ("leader&faults=stop:A:2,hang:B:20:30", "No progress for 30 s, but nothing is lost."),
         (
@@ -106,7 +106,7 @@ fn verdict_names_fault_behind_downtime_and_client_that_took_over() {
             "cron&service=redis&lease=100&work=20&faults=revoke:A:5",
             "sends the email without the lock",
         ),
-        ("cron&work=90", "Jobs keep being missed"),
+        ("cron&work=90", "so jobs keep being missed"),
         (
             "update&service=redis&lease=10m&faults=leak:A:0",
             "stays held until the 10 min lease expires",
@@ -157,18 +157,16 @@ fn leader_verdict_always_reports_downtime() {
             "No leader for ",
             "No progress for ",
             "There is no leader for ",
+            " without a leader",
             "No leader can make progress",
             "is truncated",
         ];
         assert!(!has_gap || phrases.iter().any(|it| verdict.contains(it)), "{query}: {verdict}");
         if verdict.contains("trades availability for safety") {
-            let without_stepdown = WhatIf::NoEarlyAbort.build_world(trace.setup).map(|it| {
-                it.outcome_at(trace.end + Duration::from_secs(600), &StepBudget::unlimited())
-            });
-            assert!(
-                without_stepdown.is_some_and(|it| it.is_unsafe()) && !trace.outcome.is_unsafe(),
-                "{query}"
-            );
+            let until = trace.end + Duration::from_secs(600);
+            let continued = World::without_early_abort(&trace.setup)
+                .outcome_at(until, &StepBudget::unlimited());
+            assert!(continued.is_unsafe() && !trace.outcome.is_unsafe(), "{query}");
         }
     }
 }

@@ -85,7 +85,7 @@ fn expired_lease_that_is_not_yet_revoked_is_told_as_such() {
 fn lease_that_expires_during_an_outage_delays_nobody() {
     assert_explains(
         "service=redis&scenario=outage&pause=60",
-        &["delays nobody: during the outage", "until Redis is back"],
+        &["lease expires during the outage", "Once Redis is back"],
         &["blocked", "stays held"],
     );
 }
@@ -94,7 +94,7 @@ fn lease_that_expires_during_an_outage_delays_nobody() {
 fn waiter_that_gives_up_stays_in_the_queue() {
     assert_explains(
         "scenario=outage",
-        &["stops waiting", "still in the queue", "grants the lock"],
+        &["stops waiting", "has reset every lease, so B’s entry survives", "the lock goes to"],
         &[],
     );
 }
@@ -164,8 +164,11 @@ fn write_just_before_a_late_revocation_is_luck() {
 fn waiter_counts_the_lease_from_when_it_sees_the_last_renewal() {
     assert_explains(
         "service=kubernetes&workload=leader&scenario=outage&lease=15&pause=14",
-        &["sees the last renewal only after the outage, and counts 15 s from then"],
-        &["poll"],
+        &[
+            "sees the last renewal only after the outage, and counts 15 s from then",
+            "At its next poll",
+        ],
+        &["The wait is longer"],
     );
 }
 
@@ -182,7 +185,7 @@ fn series_of_missed_jobs_is_blamed_on_the_holder_and_not_on_the_lock_delay() {
 fn revoked_holder_is_not_said_to_hold_the_lock() {
     assert_explains(
         "workload=cron&scenario=revoke",
-        &["A holds the lock when B asks", "is revoked"],
+        &["A still holds the lock when B’s timer fires", "is revoked"],
         &[],
     );
 }
@@ -198,11 +201,7 @@ fn lock_without_expiry_survives_a_clock_jump_because_it_never_expires() {
 
 #[test]
 fn wait_includes_the_attempts_in_which_the_waiter_gave_up() {
-    assert_explains(
-        "library=redsync&scenario=crash&retry-work=on",
-        &["waiting 7.8 s", "B gives up waiting"],
-        &[],
-    );
+    assert_explains("library=redsync&scenario=crash&retry-work=on", &["waiting 7.8 s"], &[]);
 }
 
 #[test]
@@ -292,7 +291,9 @@ fn phrases_for(cause: Cause, run: &Run) -> Vec<String> {
             FaultKind::ReleaseFailure => &["release fails", "releases fail"],
         },
         Cause::Setting(key) => match key.name {
-            name::WORK | name::CLIENT_A => &["works for", "takes", "of work", "checks its lease"],
+            name::WORK | name::CLIENT_A => {
+                &["works for", "work for", "takes", "of work", "checks its lease"]
+            }
             name::LEASE => {
                 &["s lease", "min lease", "h lease", "the lease", "never expires", "unchanged for"]
             }
@@ -328,6 +329,8 @@ fn phrases_for_violation(property: Property) -> &'static [&'static str] {
         }
         Property::LateWrite => &[" late", "without the lock"],
         Property::Stuck => &[
+            " up waiting",
+            " up, and",
             "never acquire",
             "never regain",
             "never use",
@@ -408,7 +411,7 @@ fn library_that_overrides_abort_says_so() {
     assert_explains(&format!("library=etcd&{partition}"), &["even with abort=off"], &[]);
     assert_explains(&format!("library=redisson&{partition}"), &[], &["abort="]);
     assert_explains("library=etcd&scenario=normal&abort=off", &[], &["abort="]);
-    assert_explains("library=curator&workload=leader&abort=on", &["even with abort=on"], &[]);
+    assert_explains("library=curator&workload=leader&abort=on", &[], &["abort="]);
 }
 
 #[test]

@@ -204,7 +204,7 @@ fn verdict_and_log_summarize_day_of_missed_jobs() {
         "service=redis&workload=cron&every=10m&lease=24h&scenario=custom&faults=crash:A:0.2";
     assert_starts_with(
         query,
-        "The job does not run for 24 h. Client A starts its job, then crashes",
+        "The job does not run for 24 h, so 144 emails are never sent. Client A starts its job, then crashes",
     );
     let log = log_text(&run_query(query).analyzed());
     assert!(

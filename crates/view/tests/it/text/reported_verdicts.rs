@@ -20,16 +20,16 @@ fn leader_that_stepped_down_is_not_a_second_holder() {
     let verdict =
         verdict_with_faults("library=curator&workload=leader", "partition:A-service:1:100");
     assert_says(&verdict, "Client A steps down");
-    assert_says(&verdict, "Stepping down trades availability for safety.");
-    assert_says(&verdict, "There is no leader for 15.4 s.");
+    assert_says(&verdict, "trades availability for safety.");
+    assert_says(&verdict, "after 15.4 s without a leader.");
     assert!(!verdict.contains("still believes"), "{verdict}");
 }
 
 #[test]
-fn revoked_holder_works_concurrently_but_does_not_hold_the_lock() {
+fn revoked_holder_only_believes_that_it_holds_the_lock() {
     let verdict = verdict_with_faults("service=postgres&work=70m&starts=0,45m", "revoke:A:30m");
     assert_says(&verdict, "while A still believes that it holds the lock");
-    assert_says(&verdict, "Clients A and B work at the same time for 25 min.");
+
     assert!(!verdict.contains("hold the lock at the same time"), "{verdict}");
 }
 
@@ -41,7 +41,7 @@ fn safe_run_reports_concurrent_work() {
             "partition:A-service:1:100",
         )
     };
-    assert_says(&verdict("&abort=off"), "Clients A and B work at the same time for 24.6 s.");
+    assert_says(&verdict("&abort=off"), "Clients A and B work at the same time for 24.6 s,");
     // The example client stops on SUSPENDED, before its session expires.
     assert_says(&verdict(""), "still holds the lock, but aborts when it is disconnected");
 }

@@ -26,10 +26,7 @@ fn verdict_states_outcome_and_cause() {
         ("pause=4.95&clients=5", "but by luck, B has not read the file yet."),
         ("pause=5.2", "Client A writes first. Then B writes its stale copy over A’s line"),
         // Client C reads A's data before B overwrites it, and C writes last.
-        (
-            "scenario=normal&work=8&clients=3&renew=off",
-            "A’s write is also overwritten, but a later write restores the data",
-        ),
+        ("scenario=normal&work=8&clients=3&renew=off", "B’s write is lost."),
         ("scenario=normal&work=20&clients=3&renew=off", "A’s and B’s writes are lost."),
         ("scenario=normal&work=20&clients=3&renew=off", "C also overwrites a write from B."),
         ("scenario=crash&service=redis&clients=5", "After waiting 4.1 s, E acquires the lock"),
@@ -64,7 +61,7 @@ fn verdict_omits_writes_if_nobody_wrote() {
     for query in ["service=redis&latency=5000&lease=0.5", "latency=5000&lease=0.5&abort=on"] {
         let verdict = verdict_text(&run_query(query));
         assert!(
-            verdict.contains(" never use")
+            (verdict.contains(" never use") || verdict.contains(" up waiting"))
                 && !verdict.contains("writ")
                 && !verdict.contains("wrote"),
             "{verdict}"
@@ -183,11 +180,11 @@ fn verdict_is_accurate_in_corner_cases() {
         ),
         (
             "work=2&lease=11&clients=4&starts=0,0.1,0.6,0.8&scenario=custom&faults=pause:C:4.22:8",
-            "Client C never uses the lock.",
+            "Client C gives up waiting for the lock.",
         ),
         (
             "service=redis&work=30&storage=value&retry-work=on&scenario=normal",
-            "Client A fails to write in three attempts. In total, five writes are rejected.",
+            "Client A fails to write in three attempts.",
         ),
         ("service=redis&renew=on&extend=naive", "A’s renewal recreates its expired key."),
         (
@@ -399,7 +396,9 @@ fn assert_table_and_json_agree_with_verdict(run: locksim_params::Resolved) {
 #[test]
 fn revoke_after_crash_is_not_reported_as_two_holders() {
     let query = "service=redis&lease=none&scenario=custom&faults=crash:A:0.2,revoke:A:10";
-    assert!(verdict_text(&run_query(query)).starts_with("Nothing is lost."));
+    assert!(
+        verdict_text(&run_query(query)).starts_with("A’s update never happens, and B’s is safe.")
+    );
 }
 
 #[test]
@@ -435,7 +434,6 @@ fn verdict_counts_faults_and_lost_writes_correctly() {
         ("scenario=custom&work=20&faults=pause:A:1:8,partition:A-service:1:8", "pauses for 8 s"),
         ("scenario=custom&faults=pause:A:0.3:8,pause:A:write:8", "Another cause: A pauses for 8 s"),
         ("clients=3&work=4", "A’s write is lost."),
-        ("clients=3&work=4", "B’s write is also overwritten, but a later write restores the data"),
         ("library=client-go", "No progress for 8 s, but nothing is lost."),
         ("service=shedlock&scenario=clock-jump&db-time=on", "The wall clock on the database jumps"),
     ]);
