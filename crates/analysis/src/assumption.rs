@@ -158,6 +158,11 @@ impl Assumption {
         let rerun = |other: Setup| Outcome::with_budget(&other, budget).class();
         match (self, self.removed_from(&run.resolved)) {
             (AlignedTimers, Some(other)) => rerun(other) == OutcomeClass::Duplicated,
+            // A restart also refuses requests, which is not what this assumption is about.
+            (NoRestart, Some(other)) => {
+                let refusing = with_outages(run.setup(), FaultKind::RefusingOutage);
+                ![outcome.class(), rerun(refusing)].contains(&rerun(other))
+            }
             (RenewsUntilWrite, _) if run.first_attempt(ClientId::A).lease_expired_at.is_some() => {
                 true
             }
@@ -192,16 +197,7 @@ impl Assumption {
             (LaggingReplica, _) => return edit(|params| params.lag = Duration::ZERO),
             (OwnRetryLoop, _) => return edit(|params| params.tries = Some(1)),
             (OwnAbort, _) => setup.renewal_abort = run.setup_without_library().renewal_abort,
-            (NoRestart, _) => {
-                setup.faults = setup.faults.filter_map(|_, fault| {
-                    let is_outage = OutageMode::from_kind(fault.kind).is_some();
-                    Some(if is_outage {
-                        Fault { kind: FaultKind::StateLossOutage, ..fault }
-                    } else {
-                        fault
-                    })
-                })
-            }
+            (NoRestart, _) => return Some(with_outages(&setup, FaultKind::StateLossOutage)),
             (BareMajority, _) => {
                 setup.faults =
                     setup.faults.filter_map(|_, fault| (!hides_server(&fault)).then_some(fault))
@@ -339,6 +335,14 @@ impl Assumption {
             }
         }
     }
+}
+
+/// Returns `setup` with each of its outages turned into one of this `kind`.
+fn with_outages(setup: &Setup, kind: FaultKind) -> Setup {
+    let is_outage = |fault: Fault| OutageMode::from_kind(fault.kind).is_some();
+    setup.with_faults(setup.faults.filter_map(|_, fault| {
+        Some(if is_outage(fault) { Fault { kind, ..fault } } else { fault })
+    }))
 }
 
 fn hides_server(fault: &Fault) -> bool {

@@ -38,8 +38,8 @@ pub enum Activity {
 /// and the waiter has yet to find out.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Blocker {
-    /// The waiter is paused, is partitioned from a majority of the servers, has a silent connection,
-    /// or talks to an old primary.
+    /// The waiter is paused, or talks to an old primary, or its connections to a majority of the servers
+    /// are partitioned, silent or held up by a delayed message.
     OwnFault,
     /// The service has an outage or an election, or too few of its servers are up.
     Outage,
@@ -50,15 +50,19 @@ pub enum Blocker {
     Holder(ClientId),
     /// Nobody holds a multi-server lock, but other clients' keys leave the waiter no majority.
     SplitVote,
+    /// A request, reply or notification is in flight.
+    MessageInFlight,
     /// A request or its reply was lost or will not be answered, and has not timed out yet.
     HungRequest,
     /// The waiter sleeps until its next poll, reconnection or heartbeat.
     NextPoll,
-    /// A request, reply or notification is in flight.
-    MessageInFlight,
 }
 
 impl Blocker {
+    /// Returns whether the lock is ready for the waiter, which has yet to find out.
+    pub fn is_lock_ready(self) -> bool {
+        matches!(self, Blocker::MessageInFlight | Blocker::HungRequest | Blocker::NextPoll)
+    }
     /// Returns whether the service denies a request for this reason.
     pub fn denies_requests(self) -> bool {
         match self {

@@ -91,6 +91,8 @@ pub struct Denial {
     pub attempt: Attempt,
     /// What the request meets at the server. It [denies requests](Blocker::denies_requests).
     pub blocker: Blocker,
+    /// When the server decides.
+    pub at: Time,
     /// The event that follows the server's decision, or the number of events if none does.
     pub next_event: usize,
 }

@@ -275,6 +275,14 @@ impl Network {
         }
     }
 
+    /// Returns whether the messages between `client` and `server` queue behind a delayed one at `now`.
+    pub fn has_backlog(&self, client: ClientId, server: ServerId, now: Time) -> bool {
+        let ends = [Node::Client(client), Node::Server(server)];
+        self.last_arrivals.iter().any(|(from, to, last)| {
+            ends.contains(from) && ends.contains(to) && *last > now + self.max_latency()
+        })
+    }
+
     /// Returns the longest time that a message takes unless it is delayed.
     pub fn max_latency(&self) -> Duration {
         self.latency + self.jitter

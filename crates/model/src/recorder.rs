@@ -196,7 +196,7 @@ impl Recorder {
             {
                 denials.remove(index);
             }
-            denials.push(Denial { client, attempt, blocker, next_event: self.events.len() });
+            denials.push(Denial { client, attempt, blocker, at, next_event: self.events.len() });
         }
 
         let fault = effect.and_then(|effect| self.fault_behind(effect)).or(storage_fault);

@@ -1,7 +1,7 @@
 //! What fails to happen in a run, and therefore has no event.
 
 use locksim_model::activity::Blocker;
-use locksim_model::causes::FailedMessages;
+use locksim_model::causes::{Denial, FailedMessages};
 use locksim_model::event::{LockEndReason, MessageTopic, Period};
 use locksim_model::fact::MessageFate;
 use locksim_model::{ClientId, Duration, EventKind, Interval, Route, RunEndReason, Time};
@@ -13,7 +13,7 @@ use crate::sort::CompactSort as _;
 const MAX_MISSED_STREAKS: usize = 2;
 
 /// The shortest time that the log reports for which a ready lock waits for a client.
-const MIN_REPORTED_WAIT: Duration = Duration::from_secs(1);
+const MIN_REPORTED_WAIT: Duration = Duration::from_millis(500);
 
 /// Something that fails to happen, and its place in the log.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -33,6 +33,8 @@ pub enum OmissionKind {
     Messages(FailedMessages),
     /// This client's library does not report that its renewal was denied.
     LossReport(ClientId),
+    /// The service denies the request for a job, and something else happens before the client hears that.
+    Grant(Denial),
     /// The lock is ready for a waiter, whose last request hangs until this time.
     HungRequest(ClientId, Time),
     /// The lock is ready for a waiter, which does not ask before this time.
@@ -75,6 +77,12 @@ pub fn omissions(run: &Run) -> Vec<Omission> {
         kind: OmissionKind::LossReport(denial.client),
     }));
     all.extend(slow_takeovers(run));
+    let mut denials = run.trace.causes.denials.iter().filter(|_| run.workload().is_scheduled());
+    all.extend(denials.find(|denial| run.is_overtaken(denial)).map(|&denial| Omission {
+        next_event: denial.next_event,
+        at: denial.at,
+        kind: OmissionKind::Grant(denial),
+    }));
     let (events, longest) = (&run.trace.events, run.longest_missed_streak());
     let missed = run.jobs.split(|job| !job.is_missed).filter(|jobs| !jobs.is_empty()).enumerate();
     for (_, jobs) in missed.filter(|(index, jobs)| *index < MAX_MISSED_STREAKS || *jobs == longest)
@@ -95,15 +103,28 @@ pub fn omissions(run: &Run) -> Vec<Omission> {
     all
 }
 
-/// Returns the longest hung request and the longest sleep with which a waiter lets a ready lock wait.
+/// Returns the longest hung request and the longest sleep that delay a takeover of a ready lock.
 fn slow_takeovers(run: &Run) -> impl Iterator<Item = Omission> {
-    let longest = move |wanted: Blocker| {
-        let waits = run.setup().client_ids().flat_map(|client| {
-            run.waits(client, Interval { from: Time::ZERO, to: run.trace.end })
-                .map(move |(blocker, wait)| (client, blocker, wait.span))
-        });
-        let slow = waits.filter(|(_, blocker, span)| {
-            *blocker == wanted && span.duration() >= MIN_REPORTED_WAIT && span.to < run.trace.end
+    // The spans at the end of each successful wait, in which nothing but the waiter itself is slow.
+    let takeovers = || {
+        run.attempts().filter(|attempt| attempt.period.is_none()).flat_map(|attempt| {
+            let whole = Interval {
+                from: attempt.started_at,
+                to: attempt.acquired_at.unwrap_or(attempt.started_at),
+            };
+            let waits = run
+                .waits(attempt.id, whole)
+                .rev()
+                .take_while(|(blocker, _)| blocker.is_lock_ready());
+            waits.map(|(blocker, wait)| (attempt.id, blocker, wait.span))
+        })
+    };
+    [Blocker::HungRequest, Blocker::NextPoll].into_iter().filter_map(move |wanted| {
+        // A queue grants the lock without being asked, and the log reports that.
+        let slow = takeovers().filter(|(client, blocker, span)| {
+            *blocker == wanted
+                && span.duration() >= MIN_REPORTED_WAIT
+                && !run.holds_lock(*client, span.from)
         });
         let (client, _, span) = slow.max_by_key(|(.., span)| span.duration())?;
         let kind = if wanted == Blocker::HungRequest {
@@ -113,11 +134,7 @@ fn slow_takeovers(run: &Run) -> impl Iterator<Item = Omission> {
         };
         let next_event = run.trace.events.partition_point(|event| event.at <= span.from);
         Some(Omission { next_event, at: span.from, kind: kind(client, span.to) })
-    };
-    [Blocker::HungRequest, Blocker::NextPoll]
-        .into_iter()
-        .filter(|_| !run.workload().is_scheduled())
-        .filter_map(longest)
+    })
 }
 
 /// Returns whether a streak bears on a lock, and says more than the event of its fault does.

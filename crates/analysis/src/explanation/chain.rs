@@ -295,6 +295,12 @@ impl<'a> ChainBuilder<'a> {
             {
                 *lock = None
             }
+            // Short work is done before any keepalive could time out.
+            Some(StepKind::LockKept(_, Protection::Keepalive))
+                if is_isolated && holder.long_work_duration().is_none() =>
+            {
+                *lock = None
+            }
             Some(
                 StepKind::LockKept(
                     _,
@@ -448,6 +454,14 @@ impl<'a> ChainBuilder<'a> {
 
     fn dropped_waiter(&self, waiter: &ClientAttempt) -> Option<Chain> {
         let (run, gives_up) = (self.run, rival::gives_up(self.run, waiter)?);
+        if let Some(late) = run.accepted_writes.iter().find(|write| !write.has_lock)
+            && let Some(index) = run.attempt_of(late.sent.event).tenure
+            && matches!(gives_up.kind, StepKind::Rival(_, Rival::StopsPolling(..)))
+        {
+            let (Fate { disruption, lock }, ending) =
+                (self.holder(index).fate(), ending::harmless_write(run, late));
+            return Some(Chain::new([disruption, Some(gives_up), lock, Some(ending)], Some(index)));
+        }
         let at = run.trace.events[gives_up.event].at;
         let blocking = run
             .tenures
@@ -458,13 +472,6 @@ impl<'a> ChainBuilder<'a> {
         {
             let holder = self.holder(index);
             let Fate { disruption, mut lock } = holder.fate();
-            if let Some(late) = run.writes_of(holder.attempt).find(|write| !write.has_lock) {
-                let ending = ending::harmless_write(run, late);
-                return Some(Chain::new(
-                    [disruption, Some(gives_up), lock, Some(ending)],
-                    Some(index),
-                ));
-            }
             let completion = self.completion(&holder, &mut lock);
             let earlier = [disruption, lock, completion]
                 .map(|step| step.filter(|step| step.event < gives_up.event));

@@ -71,7 +71,8 @@ impl Downtime {
         let time_blocked = |matches: fn(Blocker) -> bool| {
             next.map_or(Duration::ZERO, |next| run.time_blocked(next.id, span, matches))
         };
-        let held = time_blocked(|blocker| matches!(blocker, Blocker::Holder(_)));
+        let is_held = |blocker| matches!(blocker, Blocker::Holder(_));
+        let held = time_blocked(is_held);
         let withheld = time_blocked(|blocker| blocker == Blocker::LockDelay);
         let lease = setup.profile().lease().unwrap_or_default();
         // A waiter that times the lease starts its timer only at the poll after the last renewal.
@@ -89,27 +90,27 @@ impl Downtime {
             .position(|tenure| span.from < tenure.span.to && tenure.span.to <= span.to);
         let why_held = awaited.and_then(|index| match run.tenures[index] {
             tenure if matches!(tenure.ending_fault(), Some(EndingFault::Keepalive(_))) => {
-                Some(DowntimeCause::Keepalive)
+                Some((DowntimeCause::Keepalive, held))
             }
             tenure if tenure.end_reason == Some(LockEndReason::Expired) => {
-                Some(DowntimeCause::Expiry)
+                Some((DowntimeCause::Expiry, held))
             }
             _ => {
-                let is_done = run.attempt_for_tenure(index).hold_ended_at <= span.from;
-                (is_done && !setup.workload.min_hold().is_zero())
-                    .then_some(DowntimeCause::MinimumHold)
+                let (_, until) = run.deferred_release(index)?;
+                let hold = Interval { to: until.min(span.to), ..span };
+                Some((DowntimeCause::MinimumHold, run.time_blocked(next?.id, hold, is_held)))
             }
         });
         let polls = !setup.polling_range().end().is_zero();
         let parts = [
-            (why_held, held),
-            (Some(DowntimeCause::LockDelay), withheld),
-            (polls.then_some(DowntimeCause::Polling), polling),
+            why_held,
+            Some((DowntimeCause::LockDelay, withheld)),
+            polls.then_some((DowntimeCause::Polling, polling)),
         ];
-        let causes = parts
-            .into_iter()
-            .filter_map(|(cause, time)| cause.filter(|_| is_significant(time, duration)));
-        let blocked = why_held.map_or(Duration::ZERO, |_| held) + withheld;
+        let significant =
+            parts.into_iter().flatten().filter(|(_, time)| is_significant(*time, duration));
+        let causes = significant.map(|(cause, _)| cause);
+        let blocked = why_held.map_or(Duration::ZERO, |(_, time)| time) + withheld;
         Some(Downtime {
             span,
             faults: setup.faults.iter().copied().filter(is_responsible).collect(),

@@ -163,9 +163,15 @@ pub(super) fn recovery(run: &Run, holder: &Holder) -> Option<Step> {
     let would_stop = run.setup().abort_policy(holder.client) > AbortPolicy::Never;
     let has_own_limit =
         run.setup().renewal_deadline().is_some() || holder.attempt.lease_expired_at.is_some();
-    let event = run.next_event(fault.end_event?, |event| {
+    let is_renewal = |event: &Event| {
         holder.attempt.includes(event) && matches!(event.kind, EventKind::Renewed { .. })
-    })?;
+    };
+    // A successful check of a lock without a lease is no event.
+    let event = if run.setup().profile().has_lease() {
+        run.next_event(fault.end_event?, is_renewal)?
+    } else {
+        fault.end_event?
+    };
     (would_stop && has_own_limit && fault.fault.kind != FaultKind::Pause)
         .then_some(Step { event, kind: StepKind::Ending(holder.client, Ending::Recovers) })
 }

@@ -59,10 +59,10 @@ pub enum Headline {
     JobsDone,
     /// A write is rejected or aborted, and the writes of these clients are intact.
     DataSafe(Vec<ClientId>),
-    /// No write is lost, but some clients stop before they have made theirs.
+    /// No write is lost, but those of some clients never arrive.
     UpdatesMissing {
-        /// The clients that stop.
-        stopped: Vec<ClientId>,
+        /// The clients without a write.
+        missing: Vec<ClientId>,
         /// The clients whose writes are intact.
         safe: Vec<ClientId>,
     },
@@ -137,12 +137,12 @@ impl Headline {
         let has_written = |client: &ClientId| {
             run.accepted_writes.iter().any(|accepted| accepted.write.client == *client)
         };
-        let stopped: Vec<ClientId> =
+        let missing: Vec<ClientId> =
             run.setup().client_ids().filter(|client| !has_written(client)).collect();
-        if stopped.is_empty() || run.is_recurring() {
+        if missing.is_empty() || run.is_recurring() {
             Headline::NothingLost
         } else {
-            Headline::UpdatesMissing { stopped, safe }
+            Headline::UpdatesMissing { missing, safe }
         }
     }
 

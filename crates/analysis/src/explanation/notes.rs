@@ -110,7 +110,12 @@ pub enum Note {
     /// This job is missed because it is due during a lock-delay.
     MissedInLockDelay(Period),
     /// What it achieves that a leader steps down.
-    Stepdown(StepdownEffect),
+    Stepdown {
+        /// What would have happened otherwise.
+        effect: StepdownEffect,
+        /// Whether the leader is partitioned, so it cannot tell whether another has taken over.
+        is_partitioned: bool,
+    },
     /// A Curator latch steps down when it is disconnected, although `abort` is off.
     LatchRule,
     /// Every client has stepped down for good or exited, so none campaigns for leadership.
@@ -156,15 +161,10 @@ enum Priority {
 }
 
 impl Note {
-    /// The largest number of notes of a run, apart from the [required](Self::is_required) ones.
-    pub const MAX_OPTIONAL: usize = 2;
+    /// The largest number of notes of a run that have a [priority](Self::priority).
+    const MAX_OPTIONAL: usize = 2;
 
-    /// Returns whether the note is a cause, a violation, an assumption or the truncation, none of
-    /// which is ever dropped.
-    pub fn is_required(&self) -> bool {
-        self.priority().is_none()
-    }
-
+    /// Returns `None` for a cause, a violation, an assumption or the truncation, which is never dropped.
     fn priority(&self) -> Option<Priority> {
         use Note::*;
         match self {
@@ -191,7 +191,7 @@ impl Note {
             Rejection(_)
             | Protected
             | Retry(..)
-            | Stepdown(_)
+            | Stepdown { .. }
             | IgnoredDenial(_)
             | Overwrite { .. }
             | MissedJobs(_)
@@ -233,8 +233,7 @@ pub enum RetryOutcome {
 pub enum StepdownEffect {
     /// The run would also have been safe if the leader had continued.
     Unnecessary,
-    /// The leader is partitioned, so it cannot tell whether another has taken over.
-    Partitioned,
+
     /// The leader stepped down long after its lease had expired.
     TooLate,
     /// The run would have been unsafe if the leader had continued.
@@ -243,7 +242,7 @@ pub enum StepdownEffect {
 
 /// Drops the least important notes until at most [`Note::MAX_OPTIONAL`] optional ones are left.
 pub(super) fn limit(notes: &mut Vec<Note>) {
-    while notes.iter().filter(|note| !note.is_required()).count() > Note::MAX_OPTIONAL {
+    while notes.iter().filter(|note| note.priority().is_some()).count() > Note::MAX_OPTIONAL {
         let least = (0..notes.len()).max_by_key(|&index| notes[index].priority());
         notes.remove(least.unwrap_or_default());
     }
@@ -261,6 +260,10 @@ pub(super) fn collect(builder: &ChainBuilder, chain: &Chain, headline: &Headline
     if let Some(finding) = decisive {
         notes.add_causes(finding);
         notes.add_details(finding);
+    }
+    if let Headline::UpdatesMissing { missing, .. } = headline {
+        let faults = missing.iter().filter_map(|&client| last_obstacle(run, client));
+        notes.list.push(Note::Causes(faults.map(Cause::Fault).collect()));
     }
     for finding in builder.diagnosis.findings.iter().filter(|other| Some(*other) != decisive) {
         notes.add_violation(finding);
@@ -364,15 +367,9 @@ impl Notes<'_> {
                 self.list.push(Note::MissedJobs(outcome.missed))
             }
             Property::Stepdown if !outcome.is_unsafe() => {
-                let effect = match stepdown_effect(run, self.builder.budget) {
-                    StepdownEffect::Unnecessary
-                        if Headline::of_violation(run, finding).is_justified_stepdown() =>
-                    {
-                        StepdownEffect::Partitioned
-                    }
-                    effect => effect,
-                };
-                self.list.push(Note::Stepdown(effect));
+                let effect = stepdown_effect(run, self.builder.budget);
+                let is_partitioned = Headline::of_violation(run, finding).is_justified_stepdown();
+                self.list.push(Note::Stepdown { effect, is_partitioned });
             }
             Property::Stuck => {
                 self.list.extend(has_no_candidates(run).then_some(Note::NoCandidates))
@@ -581,6 +578,18 @@ fn job_missed_in_lock_delay(run: &Run) -> Option<Period> {
     let job =
         run.attempts().filter(is_withheld).filter_map(|attempt| attempt.period).find(is_missed);
     job.filter(|_| is_significant(every, every * streak.len() as u64))
+}
+
+/// Returns the shutdown of `client`, or else the last fault that stops it or holds it up.
+fn last_obstacle(run: &Run, client: ClientId) -> Option<Fault> {
+    let causes = &run.trace.causes;
+    let is_shutdown = |observed: &&ObservedFault| {
+        (observed.fault.kind, observed.fault.target)
+            == (FaultKind::Shutdown, Target::Client(client))
+    };
+    let last =
+        || causes.activities[client.index()].iter().rev().find_map(|own| Some(&causes[own.fault?]));
+    causes.faults.iter().find(is_shutdown).or_else(last).map(|observed| observed.fault)
 }
 
 fn retry_outcome(run: &Run, client: ClientId) -> RetryOutcome {

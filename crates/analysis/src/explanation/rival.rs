@@ -2,7 +2,9 @@
 
 use locksim_model::activity::Blocker;
 use locksim_model::event::{AbortReason, LockEndReason, MessageTopic, Period, SkipReason};
-use locksim_model::{ClientId, Duration, Event, EventKind, Interval, StorageCheck, Time};
+use locksim_model::{
+    ClientId, Duration, Event, EventKind, FaultKind, Interval, StorageCheck, Time,
+};
 
 use super::downtime::{Downtime, DowntimeCause, is_significant};
 use super::holder::Holder;
@@ -51,7 +53,14 @@ impl Succession<'_> {
         let costs_only_time = self.ending.is_none()
             && !is_routine
             && !run.workload().is_leader()
-            && !matches!(delay, Some(TakeoverDelay::Outage { .. }));
+            && !matches!(
+                delay,
+                Some(
+                    TakeoverDelay::Outage { .. }
+                        | TakeoverDelay::SuspendedLease
+                        | TakeoverDelay::PartitionedRelease
+                )
+            );
         let leaderless = self.ended_downtime().filter(|downtime| {
             run.workload().is_leader() && downtime.last_tenure == Some(holder.index)
         });
@@ -184,25 +193,41 @@ impl Succession<'_> {
             } else {
                 TakeoverDelay::BlockedRelease
             })
+        } else if is_released
+            && release.is_some_and(|fault| {
+                fault.fault.kind == FaultKind::Partition && whole.from < fault.span.to
+            })
+        {
+            Some(TakeoverDelay::PartitionedRelease)
         } else if is_blocked_by(Blocker::Outage) && !self.overlaps()
             || holder.tenure.end.and_then(|end| end.outage).is_some_and(awaits)
         {
-            let (_, last) =
-                run.waits(next.id, whole).rfind(|(blocker, _)| *blocker == Blocker::Outage)?;
-            let recovery = Interval { from: last.span.to, ..whole };
-            // Beside a collision, it does not matter how quickly the waiter recovers.
-            let noticeable = |matches| {
-                Some(run.time_blocked(next.id, recovery, matches)).filter(|time| {
-                    self.conflict.is_none() && is_significant(*time, recovery.duration())
-                })
-            };
-            Some(TakeoverDelay::Outage {
-                hung_request: noticeable(|blocker| blocker == Blocker::HungRequest),
-                next_poll: noticeable(|blocker| blocker == Blocker::NextPoll),
-            })
+            self.recovery(whole)
         } else {
             self.ended_downtime().is_some_and(polls).then_some(TakeoverDelay::Polling)
         }
+    }
+
+    /// Returns how the next client, whose wait is `whole`, gets through after the last outage in that wait.
+    fn recovery(&self, whole: Interval) -> Option<TakeoverDelay> {
+        let last_end = |wanted, from| {
+            let last = self
+                .run
+                .waits(self.next.id, Interval { from, ..whole })
+                .rfind(|(blocker, _)| *blocker == wanted);
+            last.map(|(_, wait)| wait.span.to)
+        };
+        let back_at = last_end(Blocker::Outage, whole.from)?;
+        // Beside a collision, it does not matter how quickly the waiter recovers.
+        let is_noticeable = |time: &Duration| {
+            self.conflict.is_none() && is_significant(*time, whole.to.since(back_at))
+        };
+        let time_until_end =
+            |blocker, from| Some(last_end(blocker, from)?.since(from)).filter(is_noticeable);
+        let hung_request = time_until_end(Blocker::HungRequest, back_at);
+        let next_poll =
+            time_until_end(Blocker::NextPoll, back_at + hung_request.unwrap_or_default());
+        Some(TakeoverDelay::Outage { hung_request, next_poll })
     }
 
     /// Returns the longest downtime of the run if the next client ends it.
@@ -264,13 +289,7 @@ pub(super) fn skip_at(run: &Run, event: usize, missed: Missed) -> Option<Step> {
     let skips = Rival::Skips { period, reason, blocker, missed, is_first: false };
     // The step stands where the server decided. If another step could come between that and the
     // reply, it therefore moves to the request.
-    let causes = &run.trace.causes;
-    let overtaken = denial.filter(|denial| {
-        let faults = causes.faults.iter().map(|fault| fault.event);
-        faults
-            .chain(causes.lock_ends.iter().map(|end| end.event))
-            .any(|other| (denial.next_event..event).contains(&other))
-    });
+    let overtaken = denial.filter(|denial| run.is_overtaken(denial));
     let is_request =
         |event: &Event| (event.client(), event.kind) == (Some(client), EventKind::LockRequested);
     let request = overtaken

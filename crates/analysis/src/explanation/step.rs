@@ -385,11 +385,13 @@ pub enum TakeoverDelay {
     Outage {
         /// For how long its last request still hangs afterward, if that is noticeable.
         hung_request: Option<Duration>,
-        /// For how long it then sleeps before it asks again, if that is noticeable.
+        /// How much later it sends the request that succeeds, if that is noticeable.
         next_poll: Option<Duration>,
     },
     /// The service is unavailable, so the holder's release cannot reach it.
     BlockedRelease,
+    /// The holder is partitioned, so its release cannot reach the service.
+    PartitionedRelease,
     /// The release is blocked for longer than the lease, which does not expire during the outage.
     SuspendedLease,
     /// The waiter notices only when it next polls.

@@ -150,7 +150,7 @@ impl Note {
             | Note::LuckyPool
             | Note::RecurringMisses
             | Note::LatchRule
-            | Note::Stepdown(_)
+            | Note::Stepdown { .. }
             | Note::NoCandidates
             | Note::LeaderChanges(_)
             | Note::Truncated => return None,

@@ -75,6 +75,18 @@ impl Run {
         denials.find(|denial| (denial.client, denial.attempt) == (attempt.id, attempt.number))
     }
 
+    /// Returns whether a fault begins or a lock ends between a denial and the skip that follows from it.
+    pub(crate) fn is_overtaken(&self, denial: &Denial) -> bool {
+        let skip = self.next_event(denial.next_event, |event| {
+            (event.client(), event.attempt) == (Some(denial.client), Some(denial.attempt))
+                && matches!(event.kind, EventKind::JobSkipped { .. })
+        });
+        let causes = &self.trace.causes;
+        let mut changes = (causes.faults.iter().map(|fault| fault.event))
+            .chain(causes.lock_ends.iter().map(|end| end.event));
+        skip.is_some_and(|skip| changes.any(|change| (denial.next_event..skip).contains(&change)))
+    }
+
     /// Returns whether `attempt` sent a write.
     pub fn is_sent_in(&self, write: &SentWrite, attempt: &ClientAttempt) -> bool {
         attempt.includes(&self.trace.events[write.event])

@@ -2,7 +2,7 @@
 
 use locksim_model::causes::SentWrite;
 use locksim_model::event::{LockEndReason, MessageTopic, Period};
-use locksim_model::{ClientId, Duration, EventKind, FaultKind, Time};
+use locksim_model::{ClientId, Duration, Event, EventKind, FaultKind, Time};
 
 use super::Run;
 use super::types::ClientAttempt;
@@ -55,6 +55,19 @@ impl Run {
             }
         };
         first.lock_lost_at.filter(|_| was_taken).map(|_| first.id)
+    }
+
+    /// Returns the event in which the holder of the tenure at `index` defers its release, and the end of its
+    /// minimum hold.
+    pub(crate) fn deferred_release(&self, index: usize) -> Option<(usize, Time)> {
+        let tenure = &self.tenures[index];
+        let end = tenure.end.map_or(self.trace.events.len(), |end| end.event);
+        (tenure.event..end).find_map(|index| match self.trace.events[index] {
+            event @ Event { kind: EventKind::ReleaseDeferred { until }, .. } => {
+                (event.client() == Some(tenure.client)).then_some((index, until))
+            }
+            _ => None,
+        })
     }
 
     /// Returns whether any client aborts its work or steps down after it has acquired the lock.

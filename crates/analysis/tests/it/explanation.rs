@@ -1,12 +1,12 @@
 //! Tests that the explanation of any run is well formed.
 
 use locksim_analysis::explanation::{
-    Chain, Disruption, Ending, Explanation, LockEnd, Protection, Rival, SkipCause, StepKind,
+    Chain, Disruption, Ending, Explanation, LockEnd, Protection, Rival, SkipCause, Step, StepKind,
 };
 use locksim_analysis::{Run, explain, explain_within};
 use locksim_model::engine::StepBudget;
 use locksim_model::event::{AbortReason, LockEndReason};
-use locksim_model::{Event, EventKind, FaultKind, OutcomeClass};
+use locksim_model::{EventKind, FaultKind, OutcomeClass};
 use locksim_test_support::{any_setups, query_string, sample, sweep};
 
 #[test]
@@ -30,9 +30,11 @@ fn step_budget_never_produces_partial_explanation() {
     assert!(exhausted > sweep::min_hits(1_000), "the budget was exhausted only {exhausted} times");
 }
 
-/// Returns whether `event` is of the kind that a step describes, and concerns the step's client.
-fn describes(step: &StepKind, event: &Event) -> bool {
+/// Returns whether a step points to an event of the kind that it describes, and concerns the step's client.
+fn describes(run: &Run, step: &Step) -> bool {
     use EventKind as E;
+    let (event, step, has_lease) =
+        (run.trace.events[step.event], &step.kind, run.setup().profile().has_lease());
     let (kind, is_by) = (event.kind, |client| event.client() == Some(client));
     match *step {
         StepKind::Fault(observed)
@@ -80,6 +82,9 @@ fn describes(step: &StepKind, event: &Event) -> bool {
                 E::WriteAccepted { write, .. },
             )
             | (Ending::Rejection(..), E::WriteRejected { write, .. }) => write.client == client,
+            (Ending::Recovers, _) if !has_lease => {
+                shows(Protection::LongerLease { kind: FaultKind::Outage, renews: true }, kind)
+            }
             (Ending::Reacquires(_), E::Granted { client: granted, .. }) => granted == client,
             (Ending::KeepsWorking { .. }, E::Resumed | E::WriteSent { .. } | E::Aborted { .. })
             | (Ending::Recovers, E::Renewed { .. })
@@ -222,7 +227,7 @@ fn steps_are_in_the_order_of_time_and_point_to_their_events() {
         );
         for step in &chain.steps {
             let event = run.trace.events[step.event];
-            assert!(describes(&step.kind, &event), "{query}\n{step:?}\n{event:?}");
+            assert!(describes(&run, step), "{query}\n{step:?}\n{event:?}");
         }
         (runs, fallbacks) = (runs + 1, fallbacks + usize::from(chain.is_fallback));
     }
@@ -235,7 +240,7 @@ fn lock_that_a_replica_restores_is_not_called_reacquired() {
     let run = Run::of(&locksim_test_support::resolve_query(query));
     assert_eq!(run.tenures[0].client, run.tenures[1].client);
     for step in explain(&run).chain.steps {
-        assert!(describes(&step.kind, &run.trace.events[step.event]), "{step:?}");
+        assert!(describes(&run, &step), "{step:?}");
     }
 }
 
@@ -243,9 +248,9 @@ fn lock_that_a_replica_restores_is_not_called_reacquired() {
 fn lock_survives_at_the_promotion_even_if_the_old_primary_keeps_running() {
     let query = "service=shedlock&scenario=custom&renew=on&abort=on&work=8.943&clients=5&seed=2178332610&faults=split:C:unlock~0.75:8.25&extend=blind";
     let run = Run::of(&locksim_test_support::resolve_query(query));
-    let step = &explain(&run).chain.steps[1];
+    let step = explain(&run).chain.steps.remove(1);
     assert!(matches!(step.kind, StepKind::LockKept(_, Protection::Replicated)), "{step:?}");
-    assert!(describes(&step.kind, &run.trace.events[step.event]), "{step:?}");
+    assert!(describes(&run, &step), "{step:?}");
 }
 
 #[test]
@@ -254,5 +259,5 @@ fn split_of_a_partitioned_client_starts_with_the_failover() {
     let run = Run::of(&locksim_test_support::resolve_query(query));
     let step = explain(&run).chain.steps.pop().expect("the run has a chain");
     assert_eq!(run.trace.events[step.event].kind, EventKind::LeaderLost);
-    assert!(describes(&step.kind, &run.trace.events[step.event]), "{step:?}");
+    assert!(describes(&run, &step), "{step:?}");
 }

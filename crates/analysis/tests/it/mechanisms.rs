@@ -478,7 +478,7 @@ claims! {
         with(no_faults, shortens_wait)
             .only(|run| !run.is_recurring() && run.params().outage_mode == OutageMode::Hang),
     ],
-    S::Rival(_, Rival::Takeover(Takeover { delay: Some(TakeoverDelay::BlockedRelease), .. })) => [
+    S::Rival(_, Rival::Takeover(Takeover { delay: Some(TakeoverDelay::BlockedRelease | TakeoverDelay::PartitionedRelease), .. })) => [
         with(no_faults, ends_sooner)
             .only(|run| !run.is_recurring()),
     ],

@@ -38,16 +38,18 @@ impl World {
     fn blocker(&self, waiter: ClientId, at: Time) -> (Blocker, Option<Effect>) {
         let servers = || ServerId::first(self.profile().servers);
         let is_majority = |count: usize| count >= self.profile().majority().into();
-        let partition = |server| self.network.obstacle(waiter, server);
+        let obstacle = |server| {
+            let has_backlog = self.network.has_backlog(waiter, server, self.now);
+            self.network.obstacle(waiter, server).or(has_backlog.then_some(Effect::Backlog(waiter)))
+        };
         let crash = |server| (!self.service.is_up(server)).then_some(Effect::ServerDown(server));
-        let available =
-            || servers().filter(|&server| partition(server).or(crash(server)).is_none());
+        let available = || servers().filter(|&server| obstacle(server).or(crash(server)).is_none());
         let client = &self.clients[waiter.index()];
 
         if client.is_paused() {
             (Blocker::OwnFault, Some(Effect::Pause(waiter)))
-        } else if !is_majority(servers().filter(|&server| partition(server).is_none()).count()) {
-            (Blocker::OwnFault, servers().find_map(partition))
+        } else if !is_majority(servers().filter(|&server| obstacle(server).is_none()).count()) {
+            (Blocker::OwnFault, servers().find_map(obstacle))
         } else if self.service.is_on_old_primary(waiter) {
             (Blocker::OwnFault, Some(Effect::OldPrimary(waiter)))
         } else if let Some(mode) = self.outages.mode() {

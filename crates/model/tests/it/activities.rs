@@ -125,6 +125,20 @@ fn first_obstacle_on_the_way_to_the_lock_takes_precedence() {
 }
 
 #[test]
+fn request_hangs_and_the_waiter_sleeps_only_while_no_message_is_in_flight() {
+    use Blocker::*;
+    let trace = run_query("service=kubernetes&scenario=outage&lease=30&pause=61.6");
+    let blockers: Vec<Blocker> = waits(&trace, B).map(|(blocker, _)| blocker).collect();
+    assert_eq!(blockers, [Holder(A), Outage, HungRequest, NextPoll, MessageInFlight]);
+}
+
+#[test]
+fn polls_that_queue_behind_a_delayed_message_are_the_waiters_own_fault() {
+    let trace = run_query("service=redis&scenario=custom&faults=delay:B-service:0:20");
+    assert!(time_blocked(&trace, Blocker::OwnFault) > millis(19_900));
+}
+
+#[test]
 fn waiter_that_times_the_lease_is_blocked_by_the_holder_only_until_its_timer_expires() {
     let trace = run_query("service=kubernetes&lease=15&scenario=crash");
     assert_eq!(time_blocked(&trace, Blocker::Holder(A)), millis(15_040));

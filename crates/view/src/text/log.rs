@@ -44,6 +44,7 @@ pub fn step_log(run: &Run) -> Vec<LogLine> {
             OmissionKind::LossReport(client)
             | OmissionKind::HungRequest(client, _)
             | OmissionKind::NextPoll(client, _) => Node::Client(client),
+            OmissionKind::Grant(denial) => Node::Client(denial.client),
             OmissionKind::Jobs { .. } => Node::Storage,
         };
         LogLine {

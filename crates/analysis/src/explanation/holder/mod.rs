@@ -7,7 +7,7 @@ use locksim_model::causes::{FailedMessages, FaultId, ObservedFault};
 use locksim_model::event::{LockEndReason, MessageTopic};
 use locksim_model::service::FailoverMode;
 use locksim_model::{
-    ClientId, Duration, Event, EventKind, FaultKind, RenewalPolicy, RunEndReason, Target, Time,
+    ClientId, Duration, EventKind, FaultKind, RenewalPolicy, RunEndReason, Target, Time,
 };
 
 use super::step::{Disruption, LockEnd, Progress, Step, StepKind};
@@ -173,7 +173,12 @@ impl<'a> Holder<'a> {
         };
         let mut stalls: Vec<&ObservedFault> = Vec::new();
         for fault in spans.clone().filter_map(|own| Some(self.fault(own.fault?))) {
+            // A late grant shortens the lease, but does not hold up the work.
+            let is_grant = fault
+                .topic
+                .is_some_and(|topic| ![MessageTopic::Read, MessageTopic::Write].contains(&topic));
             if [Pause, Hang, Delay, MessageLoss].contains(&fault.fault.kind)
+                && !is_grant
                 && !stalls.contains(&fault)
             {
                 stalls.push(fault);
@@ -264,7 +269,8 @@ impl<'a> Holder<'a> {
         fault.map(|fault| self.disruption(fault, false))
     }
 
-    fn long_work_duration(&self) -> Option<Duration> {
+    /// Returns the duration of the work, if that is worth mentioning.
+    pub fn long_work_duration(&self) -> Option<Duration> {
         let work = self.run.setup().clients[self.client].work;
         let is_long = work > LONG_WORK.min(self.run.setup().granted_lease() / 2);
         (is_long && !self.run.workload().is_leader()).then_some(work)
@@ -296,15 +302,8 @@ impl<'a> Holder<'a> {
         (!write.has_lease && self.end_event.is_none_or(|end| write.event < end)).then_some(write)
     }
 
-    /// Returns the event in which the holder defers its release, and the end of its minimum hold.
     fn deferred_release(&self) -> Option<(usize, Time)> {
-        let end = self.end_event.unwrap_or(self.run.trace.events.len());
-        (self.tenure.event..end).find_map(|index| match self.run.trace.events[index] {
-            event @ Event { kind: EventKind::ReleaseDeferred { until }, .. } => {
-                (event.client() == Some(self.client)).then_some((index, until))
-            }
-            _ => None,
-        })
+        self.run.deferred_release(self.index)
     }
 }
 

@@ -144,7 +144,11 @@ impl Holder<'_> {
                 renewal.unwrap_or(shown).min(shown),
                 Protection::RenewalDuring(stall.fault.kind),
             )),
-            Some(observed) if observed.span.duration() < lease => {
+            // If both the lease and the renewals would do, the last arm names both.
+            Some(observed)
+                if observed.span.duration() < lease
+                    && !(stalls_only_work(observed) && renewal.is_some()) =>
+            {
                 let renews = needs_renewal && own_event(shown, is_renewal).is_some();
                 Some((shown, Protection::LongerLease { kind: observed.fault.kind, renews }))
             }

@@ -1,7 +1,8 @@
 //! Describes what fails to happen.
 
 use locksim_analysis::annotation::OmissionKind;
-use locksim_model::causes::FailedMessages;
+use locksim_model::activity::Blocker;
+use locksim_model::causes::{Denial, FailedMessages};
 use locksim_model::fact::{MessageFate, MessageHeader};
 use locksim_model::{FaultKind, Trace};
 
@@ -14,6 +15,12 @@ pub fn describe_omission(omission: OmissionKind, trace: &Trace) -> String {
         OmissionKind::Messages(streak) => describe_streak(streak, trace),
         OmissionKind::LossReport(client) => format!(
             "{client}’s renewal is denied, but its library keeps retrying and does not tell {client}."
+        ),
+        OmissionKind::Grant(Denial { client, blocker: Blocker::Holder(holder), .. }) => format!(
+            "{client}’s request arrives while {holder} holds the lock, so it is not granted."
+        ),
+        OmissionKind::Grant(Denial { client, .. }) => format!(
+            "{client}’s request arrives while the lock is unavailable, so it is not granted."
         ),
         OmissionKind::HungRequest(client, until) => format!(
             "Client {client} could acquire the lock now, but its last request hangs until {}.",

@@ -154,7 +154,7 @@ impl VerdictWriter<'_> {
             ),
             ReleaseLost { is_retried: true } => format!("{holder}’s release fails despite retries"),
             ReleaseLost { is_retried: false } => {
-                format!("{holder}’s only attempt to release the lock fails")
+                format!("{holder} does not retry its failed release")
             }
             SlowRelease => format!("{holder} has stopped working, but its release has not arrived"),
             MinimumHold => format!(

@@ -108,12 +108,17 @@ impl VerdictWriter<'_> {
             Headline::JobsMissed(first, last) => {
                 let count = last.number() - first.number() + 1;
                 let period = self.setup.workload.period().unwrap_or_default();
-                format!(
-                    "The job does not run for {}, so {} emails are never {}",
-                    format_duration(period * count.into()),
-                    spell_count(count),
-                    self.missing_step(*first..=*last)
-                )
+                let time = format_duration(period * count.into());
+                // Without a later email, the count would only say where the simulation stops.
+                if self.run.accepted_writes.iter().any(|email| email.write.period > Some(*last)) {
+                    format!(
+                        "The job does not run for {time}, so {} emails are never {}",
+                        spell_count(count),
+                        self.missing_step(*first..=*last)
+                    )
+                } else {
+                    format!("No email arrives for at least {time}")
+                }
             }
             Headline::Stepdown { clients, condition } => {
                 let when = match condition {
@@ -129,15 +134,15 @@ impl VerdictWriter<'_> {
             Headline::LeaderRemains(client) => format!("Client {client} remains leader"),
             Headline::JobsDone => "Each email arrives once".into(),
             Headline::DataSafe(clients) => format!("{} safe", writes_are(clients)),
-            Headline::UpdatesMissing { stopped, safe } => {
-                let missing =
-                    if stopped.len() > 1 { "updates never happen" } else { "update never happens" };
+            Headline::UpdatesMissing { missing, safe } => {
+                let verb =
+                    if missing.len() > 1 { "updates never happen" } else { "update never happens" };
                 let rest = match safe.len() {
                     0 => String::new(),
                     1 => format!(", and {} is safe", join_possessives(safe)),
                     _ => ", and the others are safe".into(),
                 };
-                format!("{} {missing}{rest}", join_possessives(stopped))
+                format!("{} {verb}{rest}", join_possessives(missing))
             }
             Headline::NothingLost => "Nothing is lost".into(),
             Headline::Unknown => "The outcome is unknown".into(),

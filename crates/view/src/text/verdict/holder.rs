@@ -4,8 +4,9 @@
 use locksim_analysis::explanation::{Disruption, Leeway, LockEnd, Progress, Protection};
 use locksim_analysis::run::NEVER;
 use locksim_model::causes::ObservedFault;
+use locksim_model::protocol::Protocol;
 
-use locksim_model::{ClientId, Extent, FaultKind, Target};
+use locksim_model::{ClientId, Extent, FaultKind, OutageMode, Target};
 
 use super::{VerdictWriter, sentence};
 use crate::text::faults::{fault_clause, fault_noun, message_name};
@@ -359,6 +360,13 @@ impl VerdictWriter<'_> {
             Protection::LongerLease { kind, renews } => {
                 let fault = fault_noun(kind);
                 match (kind, renews) {
+                    _ if OutageMode::from_kind(kind).is_some()
+                        && matches!(self.setup.profile().protocol, Protocol::Sessions(_)) =>
+                    {
+                        format!(
+                            "the {lease} lease outlasts the outage, and {backend} also restarts every lease afterward"
+                        )
+                    }
                     (FaultKind::Pause, true) => format!(
                         "the {lease} lease outlasts the pause, and {holder} renews it after it resumes"
                     ),

@@ -94,7 +94,7 @@ Note::LockStuck(holder, protection) => self.lock_stuck(*holder, *protection),
             Note::MissedJobs(count) => format!("in total, {} jobs are missed", spell_count(*count)),
             Note::MissedInLockDelay(job) => format!("job {job} is missed although the lock has ended, because the lock-delay is {}", format_duration(self.setup.profile().lock_delay())),
 Note::LatchRule => "with Curator, a leader steps down as soon as it is disconnected, even with abort=off".into(),
-            Note::Stepdown(effect) => stepdown_clause(*effect).into(),
+            Note::Stepdown { effect, is_partitioned } => stepdown_clause(*effect, *is_partitioned).into(),
             Note::NoCandidates => {
                 "a leader that steps down does not campaign again, so no candidate is left".into()
             }
@@ -207,26 +207,33 @@ fn reuse_clause(holder: ClientId, workload: WorkloadKind) -> String {
     match workload {
         WorkloadKind::Leader => format!("{holder} later leads again, because it has kept the lock"),
         WorkloadKind::Cron => {
-            format!("the lock stays with {holder}, which reuses it for its next job")
+            format!(
+                "the lock is not released, so it stays with {holder}, which reuses it for its next job"
+            )
         }
         WorkloadKind::Update => {
-            format!("the lock stays with {holder}, which reuses it when it retries")
+            format!(
+                "the lock is not released, so it stays with {holder}, which reuses it when it retries"
+            )
         }
     }
 }
 
-fn stepdown_clause(effect: StepdownEffect) -> &'static str {
-    match effect {
-        StepdownEffect::Unnecessary => {
+fn stepdown_clause(effect: StepdownEffect, is_partitioned: bool) -> &'static str {
+    match (effect, is_partitioned) {
+        (StepdownEffect::Unnecessary, false) => {
             "continuing would have been safe this time, but a leader cannot know that"
         }
-        StepdownEffect::Partitioned => {
+        (StepdownEffect::Unnecessary, true) => {
             "a partitioned leader is right to step down, because it cannot tell whether another client has taken over"
         }
-        StepdownEffect::TooLate => {
+        (StepdownEffect::TooLate, _) => {
             "the leader steps down only after its lease has expired, too late to be safe if another client had taken over"
         }
-        StepdownEffect::PreservedSafety => {
+        (StepdownEffect::PreservedSafety, false) => {
+            "continuing would have been unsafe, so stepping down trades availability for safety"
+        }
+        (StepdownEffect::PreservedSafety, true) => {
             "continuing would have been unsafe, so the leader is right to step down. That trades availability for safety"
         }
     }

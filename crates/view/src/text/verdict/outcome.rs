@@ -248,16 +248,19 @@ impl VerdictWriter<'_> {
                 match (hung_request.map(format_approx), next_poll.map(format_approx)) {
                     (None, None) => format!("once {backend} is back, {who}"),
                     (None, Some(sleep)) => {
-                        format!("at its next try, {sleep} after {backend} is back, {who}")
+                        format!("{client} asks again {sleep} after {backend} is back. It")
                     }
                     (Some(hang), None) => format!(
                         "{client}’s last request hangs until its timeout, {hang} after {backend} is back. Then {who}"
                     ),
                     (Some(hang), Some(sleep)) => format!(
-                        "{client}’s last request hangs until its timeout, {hang} after {backend} is back. At its next poll, {sleep} later, {who}"
+                        "{client}’s last request hangs until its timeout, {hang} after {backend} is back. Client {client} polls again {sleep} later. It"
                     ),
                 }
             }
+            (Some(TakeoverDelay::PartitionedRelease), _) => format!(
+                "{predecessor}’s release gets through only after the partition heals. Then {who}"
+            ),
             (Some(TakeoverDelay::BlockedRelease), wait) => release(wait),
             (Some(TakeoverDelay::SuspendedLease), wait) => format!(
                 "{backend} expires no lease while it is down. {}",

@@ -82,7 +82,7 @@ fn outage_stops_the_release_but_not_the_write() {
 fn wait_after_an_outage_is_split_between_the_hung_request_and_the_next_poll() {
     assert_explains(
         "service=kubernetes&scenario=outage&lease=15&pause=36.5",
-        &["hangs until its timeout, 4.6 s after the API server is back", "next poll, 3 s later"],
+        &["hangs until its timeout, 4.6 s after the API server is back", "polls again 3 s later"],
         &["polls only"],
     );
 }

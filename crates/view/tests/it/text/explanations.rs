@@ -339,6 +339,7 @@ fn phrases_for_violation(property: Property) -> &'static [&'static str] {
             "Nothing is written",
         ],
         Property::MissedJob => &[
+            "No email arrives for",
             "does not run for",
             "No other job starts",
             "email is never sent",

@@ -119,3 +119,8 @@ fn abort_in_the_example_client_is_an_assumption() {
         );
     }
 }
+
+#[test]
+fn restart_is_not_mentioned_if_the_lease_expires_during_the_outage_anyway() {
+    assert_explains("library=redsync&scenario=outage&pause=20", &[], &["restart"]);
+}

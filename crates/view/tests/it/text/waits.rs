@@ -21,8 +21,8 @@ fn lease_expires_during_the_outage_and_the_waiter_follows_once_it_is_over() {
 fn release_that_is_sent_once_is_not_said_to_be_retried() {
     assert_explains(
         "service=kubernetes&scenario=outage&lease=15&pause=6.2",
-        &["A’s only attempt to release the lock fails"],
-        &["retr"],
+        &["A does not retry its failed release"],
+        &["retries", "no retry"],
     );
 }
 
@@ -30,7 +30,7 @@ fn release_that_is_sent_once_is_not_said_to_be_retried() {
 fn request_that_hangs_beyond_the_outage_precedes_the_next_poll() {
     assert_explains(
         "service=kubernetes&scenario=outage&lease=30&pause=61.6",
-        &["B’s last request hangs until its timeout", "At its next poll"],
+        &["B’s last request hangs until its timeout", "polls again 6.8 s later"],
         &["next retry"],
     );
 }
@@ -87,6 +87,9 @@ fn skip_stands_where_the_server_has_denied_the_request() {
         &["B skips job 1 because A still holds the lock", "A is shut down"],
         &[],
     );
+    let log =
+        log_text(&Run::of(&resolve_query("service=etcd&workload=cron&scenario=stop&lease=2")));
+    assert_phrases(&log, &["B’s request arrives while A holds the lock", "A shuts down"], &[]);
 }
 
 #[test]
@@ -201,5 +204,80 @@ fn leader_whose_session_survives_an_outage_leads_again() {
         "library=curator&workload=leader&scenario=outage&lease=7&pause=8",
         &["steps down", "leads again after 5.7 s without a leader"],
         &["There is no leader"],
+    );
+}
+
+#[test]
+fn time_until_the_next_request_counts_from_the_end_of_the_outage() {
+    assert_explains(
+        "library=redsync&workload=leader&scenario=outage&lease=5&pause=5.5",
+        &["asks again 1.1 s after Redis is back"],
+        &[],
+    );
+}
+
+#[test]
+fn release_of_a_partitioned_holder_is_a_step() {
+    assert_explains(
+        "service=postgres&workload=cron&scenario=partition",
+        &["gets through after the partition"],
+        &["keepalive"],
+    );
+    assert_explains(
+        "library=curator&scenario=partition&lease=6&pause=5.7",
+        &["aborts", "release gets through only after the partition heals"],
+        &[],
+    );
+}
+
+#[test]
+fn leader_without_a_lease_survives_an_outage_within_its_deadline() {
+    assert_explains(
+        "service=postgres&workload=leader&scenario=outage&pause=7.8",
+        &["within its 10 s deadline"],
+        &[],
+    );
+}
+
+#[test]
+fn wait_is_not_blamed_on_what_does_not_lengthen_it() {
+    assert_explains("service=redis&scenario=custom&faults=delay:A-service:0:20", &[], &["poll"]);
+    assert_explains("service=postgres&scenario=outage&pause=20&hold=10", &[], &["is longer"]);
+}
+
+#[test]
+fn log_reports_no_late_poll_of_a_waiter_that_loses_the_race() {
+    let query = "library=client-go&scenario=revoke&clients=3&work=12";
+    assert_phrases(
+        &log_text(&Run::of(&resolve_query(query))),
+        &[],
+        &["B could acquire the lock now"],
+    );
+}
+
+#[test]
+fn emails_are_not_counted_if_the_job_never_recovers() {
+    assert_explains(
+        "service=redis&workload=cron&scenario=normal&work=12&abort=on",
+        &["for at least 2 min"],
+        &["emails"],
+    );
+}
+
+#[test]
+fn missing_update_has_its_cause() {
+    assert_explains(
+        "library=redis-py&scenario=custom&faults=outage:service:write:4,lose:B-storage:write&lease=2",
+        &["B’s update never happens", "B’s write never arrives"],
+        &[],
+    );
+}
+
+#[test]
+fn late_write_in_the_headline_is_a_step() {
+    assert_explains(
+        "library=node-redlock&scenario=outage&pause=70&work=12",
+        &["A writes without the lock.", "4. Client A"],
+        &["arrives late"],
     );
 }
