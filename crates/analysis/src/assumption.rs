@@ -282,7 +282,13 @@ impl Assumption {
                     && run.resolved.to_custom().params().starts == Params::default().starts
             }
             NoRestart => {
-                !setup.profile().persists_locks() && hits_holder(&[Outage, RefusingOutage])
+                let expires_anyway = run
+                    .tenures
+                    .iter()
+                    .any(|tenure| tenure.end.is_some_and(|end| end.outage.is_some()));
+                !expires_anyway
+                    && !setup.profile().persists_locks()
+                    && hits_holder(&[Outage, RefusingOutage])
             }
             FullGracePeriod => {
                 setup.profile().has_grace_period()

@@ -39,7 +39,12 @@ pub enum LockAnnotation {
     /// The client learns that its lease was renewed.
     Renewed(RenewalSeries),
     /// The client's local lease deadline passes.
-    LocalLeaseExpired(ExpiryAwareness),
+    LocalLeaseExpired {
+        /// Whether the client can tell.
+        awareness: ExpiryAwareness,
+        /// Whether the service keeps the lock for as long as the client goes on using it.
+        is_kept: bool,
+    },
     /// The client's library detects that the lock is lost.
     LossDetected {
         /// Whether the application code checks for lock loss.
@@ -150,13 +155,17 @@ impl LockAnnotation {
             }
             EventKind::LocalLeaseExpired => {
                 let state = cursor.client_state(me);
-                LockAnnotation::LocalLeaseExpired(match setup.abort_policy(me) {
+                let awareness = match setup.abort_policy(me) {
                     _ if state.dead || state.in_doubt => ExpiryAwareness::Expected,
                     _ if state.paused => ExpiryAwareness::Paused,
                     AbortPolicy::OnLocalExpiry => ExpiryAwareness::Expected,
                     _ if setup.checks_expiry_at_renewal() => ExpiryAwareness::Retrying,
                     _ => ExpiryAwareness::Unaware,
-                })
+                };
+                let is_kept = tracker.holds(me)
+                    && client().lock_lost_at.is_none()
+                    && at < client().hold_ended_at;
+                LockAnnotation::LocalLeaseExpired { awareness, is_kept }
             }
             EventKind::LossDetected { handled, assumed } => {
                 LockAnnotation::LossDetected { handled, assumed }

@@ -29,8 +29,8 @@ pub enum Note {
     Causes(Vec<Cause>),
     /// Faults that never took effect, but would cause the same violation without the others.
     MaskedFaults(Vec<Cause>),
-    /// The violation of the headline also occurs without any of the faults.
-    WithoutFaults,
+    /// The property of the headline is also violated without any of the faults.
+    WithoutFaults(Property),
     /// Another violation.
     Violation {
         /// The violated property.
@@ -170,7 +170,7 @@ impl Note {
         match self {
             Causes(_)
             | MaskedFaults(_)
-            | WithoutFaults
+            | WithoutFaults(_)
             | DeletedOtherKey { .. }
             | RenewedOtherKey { .. }
             | RecreatedKey(_)
@@ -341,7 +341,7 @@ impl Notes<'_> {
             self.builder.diagnosis.class.is_violation() && finding.property != Property::MissedJob;
         self.list.extend(
             (is_failure && !self.builder.faults.is_empty() && fails_anyway())
-                .then_some(Note::WithoutFaults),
+                .then_some(Note::WithoutFaults(finding.property)),
         );
     }
 

@@ -141,7 +141,7 @@ impl Note {
             Note::Causes(_)
             | Note::MaskedFaults(_)
             | Note::SparedWaiter { .. }
-            | Note::WithoutFaults
+            | Note::WithoutFaults(_)
             | Note::LockStuck(..)
             | Note::IgnoredDenial(_)
             | Note::Retry(..)

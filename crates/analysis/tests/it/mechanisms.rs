@@ -335,8 +335,7 @@ claims! {
     ],
     S::LockEnd(_, Expired { cause: NoReleaseOnCancel, .. }) => [
         longer_lease(),
-        with(|params| params.shutdown = ShutdownMode::Release, ends_sooner)
-            .only(|run| run.params().scenario == Scenario::Stop).hits(10),
+        with(|params| params.shutdown = ShutdownMode::Release, ends_sooner).hits(10),
     ],
     S::LockEnd(_, Expired { cause: ReleaseLost { .. }, .. }) => [
         longer_lease().hits(50),

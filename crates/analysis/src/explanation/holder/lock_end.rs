@@ -251,18 +251,23 @@ impl Holder<'_> {
             _ if self.is_release_late() => (failure.or(self.stall()), ExpiryCause::SlowRelease),
             _ => (failure.or(self.stall()), ExpiryCause::NotReleased),
         };
-        let setup = self.run.setup();
-        let is_canceled = attempt.shut_down_at.is_some()
-            || self.run.workload().is_leader()
-            || self.run.abandoned_renewal(attempt).is_some();
-        let keeps_on_cancel = setup.profile().is_timed_by_waiters() && !setup.releases_at_shutdown;
-        let cause = if cause == ExpiryCause::NotReleased && is_canceled && keeps_on_cancel {
-            ExpiryCause::NoReleaseOnCancel
-        } else {
-            cause
-        };
+        let is_setting = cause == ExpiryCause::NotReleased && self.needs_release_on_cancel(failure);
+        let cause = if is_setting { ExpiryCause::NoReleaseOnCancel } else { cause };
         let aborts = attempt.aborted.is_some();
         (fault.map(|fault| self.disruption(fault, aborts && self.stops_renewals(fault))), cause)
+    }
+
+    /// Returns whether the holder would free its lock if its library released it on cancellation. It would
+    /// not while `failure` still keeps its requests from the service.
+    fn needs_release_on_cancel(&self, failure: Option<&ObservedFault>) -> bool {
+        let (run, setup, attempt) = (self.run, self.run.setup(), self.attempt);
+        let is_canceled = attempt.shut_down_at.is_some()
+            || run.workload().is_leader()
+            || run.abandoned_renewal(attempt).is_some();
+        is_canceled
+            && setup.profile().is_timed_by_waiters()
+            && !setup.releases_at_shutdown
+            && !failure.is_some_and(|fault| fault.span.contains(attempt.hold_ended_at))
     }
 
     /// Returns whether the holder sends a release, although that does not end its tenure.

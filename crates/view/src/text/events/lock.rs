@@ -58,7 +58,7 @@ impl Narrator<'_> {
                 format!("Client {me} is told it holds the lock{}.", token_suffix(token))
             }
             LockAnnotation::Renewed(renewed) => self.log_renewal(me, renewed),
-            LockAnnotation::LocalLeaseExpired(awareness) => {
+            LockAnnotation::LocalLeaseExpired { awareness, is_kept } => {
                 let caveat = match awareness {
                     ExpiryAwareness::Expected => String::new(),
                     ExpiryAwareness::Paused => format!(", but {me} is paused and cannot notice"),
@@ -67,7 +67,8 @@ impl Narrator<'_> {
                     }
                     ExpiryAwareness::Unaware => format!(", but {me} does not check the time"),
                 };
-                format!("{me}’s lease expires{caveat}.")
+                let clock = if is_kept { " by its own clock" } else { "" };
+                format!("{me}’s lease expires{clock}{caveat}.")
             }
             LockAnnotation::LossDetected { handled, assumed } => {
                 self.log_lock_loss(me, handled, assumed)

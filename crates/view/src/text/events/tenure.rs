@@ -89,9 +89,11 @@ impl Narrator<'_> {
                     LockEndReason::Expired => {
                         format!("{client}’s key expires on {}.", names(servers))
                     }
+                    LockEndReason::Revoked => {
+                        format!("{client}’s key is revoked on {}.", names(servers))
+                    }
                     LockEndReason::Deleted { .. }
                     | LockEndReason::Released
-                    | LockEndReason::Revoked
                     | LockEndReason::Disconnected
                     | LockEndReason::ConnectionReused => {
                         format!("{} {delete} {client}’s key.", names(servers))

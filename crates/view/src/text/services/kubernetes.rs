@@ -17,7 +17,7 @@ pub static TEXT: ServiceText = ServiceText {
         )
     },
     mechanisms: MechanismText {
-        clock: "each candidate times the Lease with its own monotonic clock",
+        clock: "only the candidates time the Lease, each with its own monotonic clock",
         failover: "the etcd cluster behind Kubernetes loses its leader",
         replication: "a majority of etcd’s servers stored the Lease before the API server replied",
         late_expiry: Some("no other client has taken it over yet"),

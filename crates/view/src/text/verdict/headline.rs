@@ -20,10 +20,9 @@ impl VerdictWriter<'_> {
         let keeps_lock =
             |step: &Step| matches!(step.kind, StepKind::LockKept(..)) && step.kind.is_luck();
         let suffix = match (explanation.tone, &explanation.headline) {
-            (
-                Some(Tone::Luck),
-                NothingLost | DataSafe(_) | UpdatesMissing { .. } | JobsDone | LeaderRemains(_),
-            ) => ", but only by luck",
+            (Some(Tone::Luck), NothingLost | DataSafe(_) | JobsDone | LeaderRemains(_)) => {
+                ", but only by luck"
+            }
             (Some(Tone::Luck), _) if explanation.chain.steps.iter().any(keeps_lock) => {
                 ", and the lock survives only by luck"
             }
@@ -36,7 +35,14 @@ impl VerdictWriter<'_> {
             (None, Unknown) | (Some(Tone::Safe | Tone::Failure), _) => "",
             (None, _) => ", but a real client would time out",
         };
-        [&self.headline(&explanation.headline), suffix, "."].concat()
+        let headline = match (&explanation.headline, explanation.tone) {
+            // The suffix already says what becomes of the other writes.
+            (UpdatesMissing { missing, .. }, Some(Tone::Luck) | None) => {
+                &UpdatesMissing { missing: missing.clone(), safe: Vec::new() }
+            }
+            (headline, _) => headline,
+        };
+        [&self.headline(headline), suffix, "."].concat()
     }
 
     /// Returns what fails to happen to the emails of `jobs`.

@@ -5,7 +5,7 @@ use locksim_analysis::explanation::{
     DowntimeCause, DowntimeNote, LockEnd, Note, RetryOutcome, StepdownEffect,
 };
 use locksim_analysis::run::RejectedWrite;
-use locksim_model::{ClientId, Time, WorkloadKind};
+use locksim_model::{ClientId, Property, Time, WorkloadKind};
 use locksim_params::schema::name;
 use locksim_params::{ClientABehavior, Key};
 
@@ -13,7 +13,7 @@ use super::headline::clients_do;
 use super::{FENCING_GAP_NOTE, VerdictWriter, sentence};
 use crate::text::assumption::describe_assumption;
 use crate::text::faults::fault_clause;
-use crate::text::names::{join_with_and, storage_check_predicate};
+use crate::text::names::{join_with_and, property_clause, storage_check_predicate};
 use crate::text::phrases::{
     describe_rejection, format_approx, format_duration, format_times, spell_count, spell_number,
 };
@@ -41,7 +41,8 @@ impl VerdictWriter<'_> {
                 };
                 self.headline(headline) + &reason
             }
-            Note::WithoutFaults => "these settings cause the same kind of failure even without a fault".into(),
+            Note::WithoutFaults(Property::Stuck) => "even without a fault, some work is never done".into(),
+Note::WithoutFaults(property) => format!("even without a fault, {}", property_clause(*property)),
 Note::LockStuck(holder, protection) => self.lock_stuck(*holder, *protection),
             Note::Overwrite { writer, victim } => {
                 format!("{writer} also overwrites a write from {victim}")

@@ -23,7 +23,7 @@ fn is_exempt(note: &Note) -> bool {
         note,
         Causes(_)
             | MaskedFaults(_)
-            | WithoutFaults
+            | WithoutFaults(_)
             | DeletedOtherKey { .. }
             | RenewedOtherKey { .. }
             | RecreatedKey(_)

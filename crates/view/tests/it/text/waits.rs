@@ -150,7 +150,7 @@ fn stated_work_loses_a_write_in_a_partition_as_it_does_without_one() {
     }
     assert_explains(
         "library=redis-py&lease=30&work=100&renew=off&scenario=partition",
-        &["even without a fault"],
+        &["Even without a fault, data is lost."],
         &[],
     );
 }
@@ -279,5 +279,29 @@ fn late_write_in_the_headline_is_a_step() {
         "library=node-redlock&scenario=outage&pause=70&work=12",
         &["A writes without the lock.", "4. Client A"],
         &["arrives late"],
+    );
+}
+
+#[test]
+fn release_on_cancel_is_not_blamed_if_no_release_could_get_through() {
+    assert_explains(
+        "library=client-go&scenario=outage&lease=12&pause=30.9",
+        &["A does not release the lock"],
+        &["ReleaseOnCancel"],
+    );
+}
+
+#[test]
+fn lease_that_the_service_keeps_expires_only_by_its_holders_clock() {
+    let log = log_text(&Run::of(&resolve_query("service=consul&lease=10&pause=15")));
+    assert_phrases(&log, &["A’s lease expires by its own clock"], &[]);
+}
+
+#[test]
+fn luck_replaces_the_claim_that_the_other_update_is_safe() {
+    assert_explains(
+        "service=redis&scenario=hang",
+        &["A’s update never happens, and only luck prevents a lost write."],
+        &[],
     );
 }
