@@ -4,7 +4,6 @@ mod limits;
 
 pub use limits::{Condition, LimitKind};
 use locksim_model::activity::{Activity, Blocker};
-use locksim_model::causes::ActivitySpan;
 use locksim_model::engine::StepBudget;
 use locksim_model::event::{LockEndReason, MessageTopic};
 use locksim_model::fact::MessageFate;
@@ -236,9 +235,7 @@ impl Assumption {
     /// Returns whether a run gets to the point at which the assumption applies.
     pub(crate) fn takes_effect(self, run: &Run) -> bool {
         use Assumption::*;
-        use FaultKind::{
-            ClockJump, Crash, Failover, Outage, Pause, RefusingOutage, SplitBrain, StateLossOutage,
-        };
+        use FaultKind::{ClockJump, Crash, Failover, Outage, Pause, RefusingOutage, SplitBrain};
         let (setup, causes) = (run.setup(), &run.trace.causes);
         let (service, waits) = (setup.service.kind(), !run.workload().is_scheduled());
         let faults = |kinds: &'static [FaultKind]| {
@@ -308,17 +305,7 @@ impl Assumption {
                     })
             }
             OwnAbort => !run.workload().is_leader() && run.has_aborting_holder(),
-            RetriesAfterError => {
-                let is_refused = |own: &ActivitySpan| {
-                    own.activity == Activity::Waiting(Blocker::Outage)
-                        && own.fault.is_some_and(|id| {
-                            [RefusingOutage, StateLossOutage].contains(&causes[id].fault.kind)
-                        })
-                };
-                service == ServiceKind::Consul
-                    && waits
-                    && causes.activities.iter().flatten().any(is_refused)
-            }
+            RetriesAfterError => service == ServiceKind::Consul && waits && refuses_waiter(run),
             OwnLeaseTimer => {
                 run.workload().is_leader()
                     && run.params().needs_own_lease_timer()
@@ -349,6 +336,18 @@ fn with_outages(setup: &Setup, kind: FaultKind) -> Setup {
     setup.with_faults(setup.faults.filter_map(|_, fault| {
         Some(if is_outage(fault) { Fault { kind, ..fault } } else { fault })
     }))
+}
+
+/// Returns whether a client waits because the service refuses its requests.
+fn refuses_waiter(run: &Run) -> bool {
+    let causes = &run.trace.causes;
+    causes.activities.iter().flatten().any(|own| {
+        own.activity == Activity::Waiting(Blocker::Outage)
+            && own.fault.is_some_and(|id| {
+                [FaultKind::RefusingOutage, FaultKind::StateLossOutage]
+                    .contains(&causes[id].fault.kind)
+            })
+    })
 }
 
 fn hides_server(fault: &Fault) -> bool {

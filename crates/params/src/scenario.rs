@@ -1,8 +1,8 @@
 //! Converts URL parameters into a [`Setup`].
 //!
 //! A scenario is a row of [`table`], which supplies faults and defaults. A value that differs from its
-//! default counts as stated, and a scenario overrides it only if the value defines that scenario: A's
-//! work in `overrun`, B's start in `late`, and the least replication lag in `failover`.
+//! default counts as stated, and a scenario overrides it only if the value defines that scenario. For
+//! example, `overrun` sets how long A works, `late` sets when B starts, and `failover` needs some lag.
 
 mod table;
 

@@ -1,0 +1,433 @@
+//! Collects what matters about a run but is not part of the chain that explains its headline.
+
+use locksim_model::activity::Blocker;
+use locksim_model::causes::ObservedFault;
+use locksim_model::engine::{StepBudget, World};
+use locksim_model::event::{AbortReason, LockEndReason, Period};
+use locksim_model::protocol::{Protocol, RenewMode};
+use locksim_model::{
+    ClientId, Duration, EventKind, Extent, Fault, FaultKind, Outcome, OutcomeClass, Property,
+    RunEndReason, StorageCheckKind, Target,
+};
+use locksim_params::library::LibraryId;
+use locksim_params::{RenewalChoice, Resolved, schema};
+
+use super::{DowntimeNote, Note, RetryOutcome, StepdownEffect};
+use crate::assumption::Assumption;
+use crate::diagnosis::{Cause, Finding, is_violated, rerun_without};
+use crate::explanation::chain::{Chain, ChainBuilder, lost_clients};
+use crate::explanation::downtime::is_significant;
+use crate::explanation::ending::{unguarded_write, unread_writes};
+use crate::explanation::headline::Headline;
+use crate::explanation::holder::{Holder, affects};
+use crate::explanation::step::{Ending, Protection, StepKind};
+use crate::run::{AcceptedWrite, ClientAttempt, NEVER, Run};
+
+/// Returns all notes on a run, in the order in which they are shown. Some of them repeat the chain or each other.
+pub(in crate::explanation) fn collect(
+    builder: &ChainBuilder,
+    chain: &Chain,
+    headline: &Headline,
+) -> Vec<Note> {
+    let run = builder.run;
+    let mut notes = Notes { run, builder, chain, list: Vec::new() };
+    let decisive = builder.diagnosis.decisive_finding();
+    notes.add_unchecked_requests();
+    notes.list.extend(
+        run.trace.causes.ignored_denials.first().map(|denial| Note::IgnoredDenial(denial.client)),
+    );
+    if let Some(finding) = decisive {
+        notes.add_causes(finding);
+        notes.add_details(finding);
+    }
+    if let Headline::UpdatesMissing { missing, .. } = headline {
+        let faults = missing.iter().filter_map(|&client| last_obstacle(run, client));
+        notes.list.push(Note::Causes(faults.map(Cause::Fault).collect()));
+    }
+    for finding in builder.diagnosis.findings.iter().filter(|other| Some(*other) != decisive) {
+        notes.add_violation(finding);
+    }
+    notes.add_storage_results(headline);
+    if run.trace.outcome.lost_updates > 0 && fenced_reads_protect(&run.resolved, builder.budget) {
+        notes.list.push(Note::FencingGap);
+    }
+    let reacquired = run.tenures.iter().find(|tenure| run.is_reacquired_by_renewal(tenure));
+    notes.list.extend(reacquired.map(|tenure| Note::Reacquired(tenure.client)));
+    notes.list.extend(job_missed_in_lock_delay(run).map(Note::MissedInLockDelay));
+    let holder = chain.tenure.map(|index| builder.holder(index));
+    notes
+        .list
+        .extend(holder.filter(Holder::is_reused).map(|holder| Note::ReusesLock(holder.client)));
+    let is_latch = run.params().library == Some(LibraryId::Curator) && run.workload().is_leader();
+    let overrides_abort =
+        is_latch && !run.params().abort_on_lease_loss && run.has_aborting_holder();
+    notes.list.extend(overrides_abort.then_some(Note::LatchRule));
+    notes.add_downtime(headline);
+    if let Headline::NoProgress(_) = headline {
+        let second = run
+            .attempts()
+            .filter(|attempt| attempt.tenure > Some(0))
+            .min_by_key(|attempt| attempt.tenure);
+        notes.list.extend(second.map(|leader| Note::LeaderChanges(leader.id)));
+    }
+    if builder.diagnosis.class == OutcomeClass::Safe {
+        notes.add_idle_fault();
+        notes.list.extend(run.setup().profile().is_pooled().then_some(Note::LuckyPool));
+    }
+    if run.trace.outcome.ending == RunEndReason::Truncated {
+        notes.list.push(Note::Truncated);
+    }
+    notes.list.extend(Assumption::of_run(run, builder.budget).into_iter().map(Note::Assumption));
+    notes.list
+}
+
+struct Notes<'a> {
+    run: &'a Run,
+    builder: &'a ChainBuilder<'a>,
+    chain: &'a Chain,
+
+    list: Vec<Note>,
+}
+
+impl Notes<'_> {
+    /// Adds the first release and the first renewal of a lock that belongs to another client.
+    fn add_unchecked_requests(&mut self) {
+        let deletion = self.run.tenures.iter().find_map(|tenure| match tenure.end_reason {
+            Some(LockEndReason::Deleted { by }) => {
+                Some(Note::DeletedOtherKey { by, holder: tenure.client })
+            }
+            _ => None,
+        });
+        self.list.extend(deletion.into_iter().chain(unchecked_renewal(self.run)));
+    }
+
+    fn add_causes(&mut self, finding: &Finding) {
+        let run = self.run;
+        let conditions = finding
+            .conditions
+            .iter()
+            .filter(|condition| is_notable(run, finding.property, condition));
+        let all = finding.causes.iter().chain(conditions).copied();
+        let (masked, causes) = all.partition(|cause| self.is_masked(*cause, finding));
+        self.list.extend([Note::Causes(causes), Note::MaskedFaults(masked)]);
+        let faults: Vec<Cause> = run.setup().faults.iter().copied().map(Cause::Fault).collect();
+        let fails_anyway = || {
+            let setup = rerun_without(&run.resolved, &run.trace, &faults);
+            is_violated(finding.property, &Outcome::with_budget(&setup, self.builder.budget))
+        };
+        // Missed jobs have a note of their own for this.
+        let is_failure =
+            self.builder.diagnosis.class.is_violation() && finding.property != Property::MissedJob;
+        self.list.extend(
+            (is_failure && !self.builder.faults.is_empty() && fails_anyway())
+                .then_some(Note::WithoutFaults(finding.property)),
+        );
+    }
+
+    /// Returns whether `cause` is a fault that never took effect, but would without the other causes.
+    fn is_masked(&self, cause: Cause, finding: &Finding) -> bool {
+        let is_one_of_several = |causes: &[Cause]| causes.len() > 1 && causes.contains(&cause);
+        cause.is_fault()
+            && (is_one_of_several(&finding.causes) || is_one_of_several(&finding.conditions))
+            && self.builder.faults.iter().all(|observed| Cause::Fault(observed.fault) != cause)
+    }
+
+    /// Adds what the chain leaves out about the violation that it explains.
+    fn add_details(&mut self, finding: &Finding) {
+        let (run, outcome) = (self.run, &self.run.trace.outcome);
+        match finding.property {
+            Property::LostUpdate => self.add_other_overwrites(finding),
+            Property::MissedJob
+                if !finding.causes.iter().chain(&finding.conditions).any(Cause::is_fault) =>
+            {
+                self.list.push(Note::RecurringMisses)
+            }
+            Property::MissedJob if outcome.missed > 1 => {
+                self.list.push(Note::MissedJobs(outcome.missed))
+            }
+            Property::Stepdown if !outcome.is_unsafe() => {
+                let effect = stepdown_effect(run, self.builder.budget);
+                let is_partitioned = Headline::of_violation(run, finding).is_justified_stepdown();
+                self.list.push(Note::Stepdown { effect, is_partitioned });
+            }
+            Property::Stuck => {
+                self.list.extend(has_no_candidates(run).then_some(Note::NoCandidates))
+            }
+            _ => {}
+        }
+    }
+
+    /// Says who overwrites each further client whose write is lost.
+    fn add_other_overwrites(&mut self, finding: &Finding) {
+        let run = self.run;
+        for client in lost_clients(run, finding) {
+            let replaces = |accepted: &&AcceptedWrite| {
+                unread_writes(run, accepted).iter().any(|unread| unread.write.client == client)
+            };
+            if let Some(loss) = run.accepted_writes.iter().find(replaces) {
+                self.list.push(Note::Overwrite { writer: loss.write.client, victim: client });
+            }
+        }
+    }
+
+    fn add_violation(&mut self, finding: &Finding) {
+        let (run, property) = (self.run, finding.property);
+        let (masked, causes) =
+            finding.causes.iter().partition(|cause| self.is_masked(**cause, finding));
+        let last_step = self.builder.work_overlap().and_then(|(_, step)| step);
+        let until = match last_step.map(|step| step.kind) {
+            Some(StepKind::Ending(client, Ending::KeepsWorking { until: Some(reason), .. }))
+                if property == Property::WorkOverlap =>
+            {
+                Some((client, reason))
+            }
+            _ => None,
+        };
+        let headline = Headline::of_violation(run, finding);
+        self.list.extend([
+            Note::Violation { property, headline, causes, until },
+            Note::MaskedFaults(masked),
+        ]);
+        if property == Property::LateWrite {
+            self.list.extend(spared_waiter(run, self.builder.budget));
+        }
+        if [Property::Stuck, Property::MissedJob].contains(&property) {
+            self.list.extend(self.deadlock());
+        }
+    }
+
+    /// Returns why no client will ever make progress, if that is so.
+    fn deadlock(&self) -> Option<Note> {
+        if has_no_candidates(self.run) {
+            return Some(Note::NoCandidates);
+        }
+        let last = self.builder.holder(self.run.tenures.len().checked_sub(1)?);
+        match last.fate().lock.map(|step| step.kind) {
+            Some(StepKind::LockStuck(client, why)) => Some(Note::LockStuck(client, why)),
+            _ => (self.run.setup().profile().is_pooled() && last.tenure.span.to == NEVER)
+                .then_some(Note::LockStuck(last.client, Protection::Pool)),
+        }
+    }
+
+    /// Adds what storage did about a failure of the lock, and what the client did next.
+    fn add_storage_results(&mut self, headline: &Headline) {
+        let (run, outcome) = (self.run, &self.run.trace.outcome);
+        if outcome.lost_updates + outcome.duplicates > 0 {
+            return;
+        }
+        if let Some(rejected) = run.rejected_writes.first() {
+            self.list.push(Note::Rejection(*rejected));
+        } else if self.builder.diagnosis.class == OutcomeClass::Protected {
+            self.list.push(Note::Protected);
+        }
+        self.list.extend(self.luck());
+        let failed = self.chain.steps.iter().find_map(|step| match step.kind {
+            StepKind::Ending(client, Ending::Rejection(..) | Ending::Abort { .. }) => Some(client),
+            _ => None,
+        });
+        if let Some(client) = failed.filter(|_| matches!(headline, Headline::DataSafe(_))) {
+            self.list.push(Note::Retry(client, retry_outcome(run, client)));
+        }
+    }
+
+    /// Returns how timing has saved a run without a lost update or a duplicate, if it has.
+    fn luck(&self) -> Option<Note> {
+        let (run, outcome) = (self.run, &self.run.trace.outcome);
+        if let Some(write) = unguarded_write(run).filter(|_| outcome.work_overlap.is_zero()) {
+            let client = write.write.client;
+            return Some(if run.holds_on_old_primary(run.attempt_at(client, write.at), write.at) {
+                Note::OldPrimaryWrite(client)
+            } else {
+                Note::UnguardedWrite(client)
+            });
+        }
+        let is_unchecked = run.setup().clients.iter().all(|client| !client.checks_lease);
+        let updates = run.longest_update_overlap().filter(|_| !run.is_recurring());
+        let overlaps = !(outcome.lease_overlap + outcome.work_overlap).is_zero()
+            || is_unchecked && updates.is_some();
+        if overlaps && !outcome.is_protected && outcome.rejected == 0 {
+            return Some(Note::LuckyTiming(updates));
+        }
+        let is_endless =
+            |fault: &Fault| (fault.kind, fault.extent) == (FaultKind::Hang, Extent::Forever);
+        let hang = self
+            .builder
+            .faults
+            .iter()
+            .find(|observed| is_endless(&observed.fault) && !outcome.class().is_violation())?;
+        let extent = Extent::For(run.trace.end.since(hang.span.from));
+        let faults = run.setup().faults.filter_map(|_, fault| {
+            Some(if fault == hang.fault { Fault { extent, ..fault } } else { fault })
+        });
+        let resumed = Outcome::with_budget(&run.setup().with_faults(faults), self.builder.budget);
+        hang.fault.target.client().filter(|_| resumed.lost_updates > 0).map(Note::NeverResumes)
+    }
+
+    fn add_downtime(&mut self, headline: &Headline) {
+        let Some(downtime) = self.builder.downtime else { return };
+        // Beside a violation of safety, it does not matter what makes a failover slow.
+        let is_unsafe = self.run.trace.outcome.is_unsafe();
+        let faults: Vec<Cause> = downtime.faults.iter().copied().map(Cause::Fault).collect();
+        if let Headline::NoLeader(_) | Headline::NoProgress(_) = headline {
+            self.list.push(Note::Causes(faults.clone()));
+        }
+        self.list.push(Note::Downtime(DowntimeNote {
+            tenure: downtime.last_tenure,
+            is_without_leader: self.run.workload().is_leader(),
+            duration: Some(downtime.span.duration()),
+            faults,
+            causes: if is_unsafe { Vec::new() } else { downtime.causes.clone() },
+            is_partial: false,
+        }));
+    }
+
+    /// Says why the first fault of a safe run is harmless, if it has missed every holder.
+    fn add_idle_fault(&mut self) {
+        // A lock from an old primary is no tenure, because the service does not know of it.
+        let affects_stranded_holder = |observed: &ObservedFault| {
+            self.run.attempts().filter(|attempt| attempt.tenure.is_none()).any(|attempt| {
+                affects(observed, attempt.id, self.run)
+                    && attempt
+                        .acquired_at
+                        .is_some_and(|from| observed.overlaps(from, attempt.hold_ended_at))
+            })
+        };
+        let misses_holders = |observed: &&ObservedFault| {
+            observed.fault.kind != FaultKind::ReleaseFailure
+                && !affects_stranded_holder(observed)
+                && self.run.tenures.iter().all(|tenure| {
+                    !affects(observed, tenure.client, self.run)
+                        || !observed.overlaps(tenure.span.from, tenure.span.to)
+                })
+        };
+        let fault = self.builder.faults.iter().find(misses_holders);
+        self.list.extend(fault.copied().map(Note::MissesHolders));
+    }
+}
+
+/// Returns whether omitting a condition would mislead the user. Every violation also depends on the
+/// lease, for example.
+fn is_notable(run: &Run, property: Property, condition: &Cause) -> bool {
+    match *condition {
+        Cause::Fault(fault) => !matches!(fault.target, Target::Connection(_, Some(_))),
+        Cause::Setting(key) if key == &schema::RENEW => matches!(
+            run.resolved.to_custom().params().renew,
+            RenewalChoice::Off | RenewalChoice::DuringWork
+        ),
+        // Shorter work would prevent a liveness violation only by finishing before the fault starts.
+        Cause::Setting(key) if key == &schema::WORK => !property.is_liveness(),
+        Cause::Setting(key) => [&schema::LATENCY, &schema::DEADLINE, &schema::HOLD].contains(&key),
+    }
+}
+
+/// Returns whether `run` has tokens only on writes, and would lose no update with tokens on reads.
+fn fenced_reads_protect(run: &Resolved, budget: &StepBudget) -> bool {
+    let params = run.params();
+    if params.storage != StorageCheckKind::Fencing || params.fence_reads {
+        return false;
+    }
+    let fenced = run.edit(|params| params.fence_reads = true);
+    let outcome = Outcome::with_budget(fenced.setup(), budget);
+    outcome.lost_updates == 0 && outcome.class() != OutcomeClass::Incomplete
+}
+
+/// Returns the note on a late write that is harmless only because a waiter has given up.
+fn spared_waiter(run: &Run, budget: &StepBudget) -> Option<Note> {
+    let (&waiter, late) = run
+        .trace
+        .outcome
+        .dropped
+        .first()
+        .zip(run.accepted_writes.iter().find(|write| write.is_late))?;
+
+    let patient = run.resolved.edit(|params| (params.tries, params.max_wait) = (None, None));
+    let outcome = Outcome::with_budget(patient.setup(), budget);
+    let victim = if outcome.overwritten > 0 { waiter } else { late.write.client };
+    (outcome.lost_updates > 0 && run.setup().clients.count() == 2)
+        .then_some(Note::SparedWaiter { waiter, victim })
+}
+
+/// Returns a job that a lock-delay adds to a streak of missed jobs, unless one more makes no difference.
+fn job_missed_in_lock_delay(run: &Run) -> Option<Period> {
+    let (streak, every) = (run.longest_missed_streak(), run.setup().workload.period()?);
+    let is_withheld = |attempt: &&ClientAttempt| {
+        run.denial(attempt).is_some_and(|denial| denial.blocker == Blocker::LockDelay)
+    };
+    let is_missed = |period: &Period| streak.iter().any(|job| job.period == *period);
+    let job =
+        run.attempts().filter(is_withheld).filter_map(|attempt| attempt.period).find(is_missed);
+    job.filter(|_| is_significant(every, every * streak.len() as u64))
+}
+
+/// Returns the shutdown of `client`, or else the last fault that stops it or holds it up.
+fn last_obstacle(run: &Run, client: ClientId) -> Option<Fault> {
+    let causes = &run.trace.causes;
+    let is_shutdown = |observed: &&ObservedFault| {
+        (observed.fault.kind, observed.fault.target)
+            == (FaultKind::Shutdown, Target::Client(client))
+    };
+    let last =
+        || causes.activities[client.index()].iter().rev().find_map(|own| Some(&causes[own.fault?]));
+    causes.faults.iter().find(is_shutdown).or_else(last).map(|observed| observed.fault)
+}
+
+fn retry_outcome(run: &Run, client: ClientId) -> RetryOutcome {
+    let has_written = run.accepted_writes.iter().any(|accepted| accepted.write.client == client);
+    let aborted = run.first_attempt(client).aborted.map(|(_, reason)| reason);
+    match run.attempts().filter(|attempt| attempt.id == client).count() {
+        1 if aborted == Some(AbortReason::StorageTimeout) => RetryOutcome::InDoubt,
+        1 => RetryOutcome::NotRetried,
+        _ if has_written => RetryOutcome::Succeeded,
+        attempts => RetryOutcome::Failed(attempts),
+    }
+}
+
+/// Returns the first renewal of a lock key that the renewing client no longer owned.
+fn unchecked_renewal(run: &Run) -> Option<Note> {
+    let protocol = run.setup().profile().protocol;
+    let recreates =
+        matches!(protocol, Protocol::Keys(rules) if rules.renew_mode == RenewMode::Naive);
+    run.trace.events.iter().find_map(|event| match event.kind {
+        EventKind::RenewedByOther { client, by } => {
+            Some(Note::RenewedOtherKey { by, holder: client })
+        }
+        EventKind::Granted { client, .. } if recreates => {
+            let attempt = run.attempt_at(client, event.at);
+            (attempt.lock_lost_at? < event.at && event.at < attempt.hold_ended_at)
+                .then_some(Note::RecreatedKey(client))
+        }
+        _ => None,
+    })
+}
+
+fn stepdown_effect(run: &Run, budget: &StepBudget) -> StepdownEffect {
+    // Libraries check their timers about once a second, so allow some slack.
+    let is_late = run.attempts().any(|attempt| {
+        attempt.aborted.is_some_and(|(at, reason)| {
+            let deadline = run.local_deadline(attempt.id, at);
+            reason == AbortReason::SteppedDown
+                && deadline.is_some_and(|end| at.since(end) > Duration::from_secs(2))
+        })
+    });
+    let setup = *run.setup();
+    let until =
+        run.trace.end + setup.profile().lease().unwrap_or_default() + setup.handover_delay();
+
+    if is_late && !run.trace.outcome.is_protected {
+        StepdownEffect::TooLate
+    } else if World::without_early_abort(&setup).outcome_at(until, budget).is_unsafe() {
+        StepdownEffect::PreservedSafety
+    } else {
+        StepdownEffect::Unnecessary
+    }
+}
+
+fn has_no_candidates(run: &Run) -> bool {
+    let last_attempts = || run.setup().client_ids().map(|id| run.attempt_at(id, NEVER));
+    let has_exited =
+        |attempt: &ClientAttempt| attempt.crashed_at.or(attempt.shut_down_at).is_some();
+    let has_stepped_down =
+        |attempt: &ClientAttempt| matches!(attempt.aborted, Some((_, AbortReason::SteppedDown)));
+    last_attempts().all(|attempt| has_stepped_down(attempt) || has_exited(attempt))
+        && !last_attempts().all(has_exited)
+}
