@@ -141,6 +141,11 @@ fn clients_acquire_and_write_with_tokens_33_and_34() {
         for scenario in Scenario::for_workload(base.workload) {
             let trace = run(Params { scenario, ..base });
             assert_eq!(first_acquisition(&trace, A).1, Some(TOKEN_A), "{scenario:?} {base:?}");
+            if scenario == Scenario::Outage && trace.outcome.dropped.contains(&B) {
+                // Client B gives up in the queue, so it never uses its token.
+                assert_eq!(write_results(&trace), [(A, true)], "{base:?}");
+                continue;
+            }
             assert_eq!(first_acquisition(&trace, B).1, Some(token_b()), "{scenario:?} {base:?}");
             for (write, _) in writes(&trace) {
                 let own = if write.client == A { TOKEN_A } else { token_b() };
