@@ -8,7 +8,7 @@ use std::ops::Index;
 use crate::activity::{Activity, Blocker};
 use crate::fact::{AbandonReason, Lease, MessageFate, MessageHeader, MessageTopic};
 use crate::fault::{Fault, FaultKind, OutageMode};
-use crate::node::{Attempt, ClientId};
+use crate::node::{Attempt, ClientId, ServerId};
 use crate::time::{Duration, Interval, Time};
 
 /// Why the events of a run happened. Each list is in chronological order.
@@ -20,6 +20,8 @@ pub struct Causes {
     pub failed_messages: Vec<FailedMessages>,
     /// The lease periods of holders and waiters.
     pub leases: Vec<LeasePeriod>,
+    /// Each change of the time at which a lease is due to expire.
+    pub deadlines: Vec<LeaseDeadline>,
     /// One entry for each lock that ended.
     pub lock_ends: Vec<LockEndCause>,
     /// One entry for each write that was sent.
@@ -63,6 +65,14 @@ impl Causes {
     /// Returns what `client` does just before `at`.
     pub fn activity_before(&self, client: ClientId, at: Time) -> Option<ActivitySpan> {
         self.activities_in(client, Interval { from: Time::ZERO, to: at }).next_back()
+    }
+
+    /// Returns when the lease of `client` on `server` is due to expire, as things stand at `at`.
+    pub fn deadline_at(&self, client: ClientId, server: ServerId, at: Time) -> Option<Time> {
+        let known = self.deadlines.partition_point(|deadline| deadline.set_at <= at);
+        (self.deadlines[..known].iter())
+            .rfind(|deadline| (deadline.client, deadline.server) == (client, server))
+            .map(|deadline| deadline.until)
     }
 
     /// Returns the last lease period of `client` that has begun by `at`.
@@ -173,6 +183,20 @@ pub struct LeasePeriod {
     /// The last fault after which this period was timed anew, by the service or by the waiter that
     /// took over.
     pub restarted_by: Option<FaultId>,
+}
+
+/// When a lease is due to expire. Unlike the end of a [`LeasePeriod`], it moves when a new leader
+/// restarts the lease, and when a clock change or a promotion shortens the life of a key.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct LeaseDeadline {
+    /// The owner of the lease.
+    pub client: ClientId,
+    /// The server that stores it.
+    pub server: ServerId,
+    /// When the deadline is set.
+    pub set_at: Time,
+    /// The deadline. A session or a record may be removed only later.
+    pub until: Time,
 }
 
 /// Why a lock ended.

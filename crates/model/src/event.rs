@@ -354,7 +354,7 @@ impl EventKind {
     }
 
     /// Returns whether the acting client stops believing that it holds the lock.
-    pub(crate) fn ends_belief(&self) -> bool {
+    pub fn ends_belief(&self) -> bool {
         matches!(
             self,
             EventKind::LossDetected { handled: true, .. }

@@ -23,6 +23,8 @@ pub enum Fact {
     MessageRetransmitted(MessageHeader),
     /// A server starts to time a client's lease.
     LeaseBegan(Lease),
+    /// A server's key, which belongs to this client, now expires at this time.
+    KeyExpiryScheduled(ServerId, ClientId, Time),
     /// A client that times the holder's lease first sees its latest renewal.
     LeaseObserved(ClientId),
     /// The lock that ends next has expired by this client's clock.

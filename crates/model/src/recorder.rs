@@ -3,12 +3,13 @@
 use crate::activity::Activity;
 use crate::causes::{
     AbandonedRenewal, ActivitySpan, Causes, Denial, EndingFault, FailedMessages, FaultId,
-    IgnoredDenial, LeasePeriod, LockEndCause, ObservedFault, SentWrite, ServedRead,
+    IgnoredDenial, LeaseDeadline, LeasePeriod, LockEndCause, ObservedFault, SentWrite, ServedRead,
 };
 use crate::event::{Event, EventKind, FencedRead, LockEndReason, MessageTopic, Observer, Write};
 use crate::fact::{Effect, Fact, Lease, LeaseOrigin, MessageFate, MessageHeader};
 use crate::fault::{Extent, Fault, FaultKind, OutageMode, Route, Target};
 use crate::node::{Attempt, ClientId, Node};
+use crate::protocol::Protocol;
 use crate::service::ServiceProfile;
 use crate::setup::Setup;
 use crate::time::{Duration, Interval, Time};
@@ -117,6 +118,9 @@ impl Observer for Recorder {
             }
             Fact::DenialIgnored(client) => self.ignore_denial(at, client),
             Fact::LeaseBegan(lease) => self.begin_lease(lease),
+            Fact::KeyExpiryScheduled(server, client, until) => {
+                self.causes.deadlines.push(LeaseDeadline { client, server, set_at: at, until })
+            }
             Fact::LeaseRolledBack(until) => self.rolled_back_to = Some(until),
             Fact::LeaseObserved(client) => self.clients[client.index()].lease_observed_at = at,
             Fact::ReadServed(client) => self.clients[client.index()].read_served_at = at,
@@ -397,6 +401,14 @@ impl Recorder {
         } else if let Some(period) = self.last_period(lease.client, Node::Server(lease.server)) {
             period.restarted_by = recovery;
         }
+        let until = match (self.profile.protocol, lease.origin) {
+            (Protocol::Sessions(rules), LeaseOrigin::Restart) => until + rules.election_extension,
+            (Protocol::Sessions(_) | Protocol::Record(_), _) => until,
+            // A key's server reports its deadline, and a connection has none.
+            (Protocol::Keys(_) | Protocol::Connection(_), _) => return,
+        };
+        let Lease { client, server, from: set_at, .. } = lease;
+        self.causes.deadlines.push(LeaseDeadline { client, server, set_at, until });
     }
 
     fn end_lock(

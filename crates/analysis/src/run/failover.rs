@@ -1,7 +1,6 @@
 //! Describes a failover from one lock server to another, and what the second server knows.
 
 use locksim_model::causes::EndingFault;
-use locksim_model::protocol::Protocol;
 use locksim_model::{ClientId, Duration};
 
 use super::types::ServiceFaultKind;
@@ -40,16 +39,15 @@ impl Run {
         if self.multi_server_count().is_some() || fault.span.to == NEVER {
             return None;
         }
-        let replication_lag = match (fault.kind, self.setup().profile().protocol) {
-            (ServiceFaultKind::Leaderless, _) => Some(Duration::ZERO),
-            (ServiceFaultKind::ReplicaPromoted, Protocol::Keys(rules)) => rules.replication_lag,
-            (ServiceFaultKind::ReplicaPromoted, _) => None,
+        let is_election = match fault.kind {
+            ServiceFaultKind::Leaderless => true,
+            ServiceFaultKind::ReplicaPromoted => false,
             _ => return None,
         };
         Some(Failover {
             span: fault.span,
-            is_election: fault.kind == ServiceFaultKind::Leaderless,
-            replication_lag,
+            is_election,
+            replication_lag: self.setup().profile().replication_lag(),
             holder: self.holder_at_failover(fault.event),
             stranded_client: fault.stranded_client,
         })

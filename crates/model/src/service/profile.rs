@@ -158,6 +158,16 @@ impl ServiceProfile {
         matches!(self.protocol, Protocol::Keys(rules) if rules.enforces_min_hold)
     }
 
+    /// Returns how long a grant takes to reach the server that would take over in a failover, or
+    /// `None` if locks are not replicated.
+    pub fn replication_lag(&self) -> Option<Duration> {
+        match self.protocol {
+            Protocol::Sessions(_) | Protocol::Record(_) => Some(Duration::ZERO),
+            Protocol::Keys(rules) => rules.replication_lag,
+            Protocol::Connection(_) => None,
+        }
+    }
+
     /// Returns how long the lock cannot be acquired after its holder has failed.
     pub fn lock_delay(&self) -> Duration {
         if let Protocol::Sessions(rules) = self.protocol {
