@@ -6,6 +6,7 @@
 //! | [`annotate`] | an annotation for each relevant event |
 //! | [`diagnose`] | violations and their causes, found by rerunning without each cause |
 //! | [`explain`] | the outcome, and the causal chain that leads to it |
+//! | [`snapshot`] | the lock, the clients' copies and the file at one instant |
 //!
 //! | Multiple runs | Result |
 //! | --- | --- |
@@ -26,6 +27,7 @@ mod loss_ranges;
 pub mod quiz;
 mod repetition;
 pub mod run;
+pub mod snapshot;
 pub mod sort;
 pub mod table;
 

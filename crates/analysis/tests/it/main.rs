@@ -7,4 +7,5 @@ mod explanation;
 mod failure_map;
 mod mechanisms;
 mod run;
+mod snapshot;
 mod state;

@@ -1,0 +1,268 @@
+//! What a client does, believes and has in its copy at one instant.
+
+use locksim_model::activity::Activity;
+use locksim_model::event::{AbortReason, LockEndReason, MessageTopic, Version};
+use locksim_model::{
+    ClientId, Duration, Event, EventKind, Route, ServerId, StorageCheckKind, Time,
+};
+
+use super::{ClockOffset, Stamp};
+use crate::Run;
+
+/// The state of a client.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct ClientState {
+    /// The client.
+    pub id: ClientId,
+    /// What it does. Unlike in the trace, a waiter can be paused too.
+    pub activity: Activity,
+    /// For how long it has had that activity.
+    pub activity_duration: Duration,
+    /// How its process has ended, if it was stopped.
+    pub exit: Option<Exit>,
+    /// What it believes about the lock, from acquiring it until giving it up.
+    pub belief: Option<Belief>,
+    /// How many renewals the service has confirmed to its current attempt.
+    pub renewals: usize,
+    /// Why the service has ended its tenure, unless it has tried again since.
+    pub lock_end: Option<LockEndReason>,
+    /// Its copy of the file, once its current attempt has read.
+    pub copy: Option<FileCopy>,
+    /// What its write carries, if storage checks that.
+    pub stamp: Option<Stamp>,
+    /// What has become of its update since it last acquired the lock.
+    pub result: Option<UpdateResult>,
+    /// The servers from which it is partitioned, where `None` stands for all.
+    pub partitions: Vec<Option<ServerId>>,
+    /// A message to or from the lock service that has not arrived as usual.
+    pub lock_message: Option<HeldMessage>,
+    /// A message to or from storage that has not arrived as usual.
+    pub storage_message: Option<HeldMessage>,
+    /// The adjustments of its clock.
+    pub clock: ClockOffset,
+}
+
+/// How a client's process was stopped.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Exit {
+    /// It has crashed.
+    Crash,
+    /// It has been shut down gracefully.
+    Shutdown,
+}
+
+/// What a client that has acquired the lock believes.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Belief {
+    /// It believes that it holds the lock, and the service agrees.
+    Holds,
+    /// It believes that it holds the lock, but the service does not.
+    WronglyHolds,
+    /// Its library has told it that the lock is lost.
+    HasLost,
+}
+
+/// A client's copy of the file.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct FileCopy {
+    /// The lines that it has read and its own, in alphabetical order.
+    pub lines: Vec<ClientId>,
+    /// Whether the file has changed between the read and the arrival of this copy, or until now.
+    pub is_stale: bool,
+}
+
+/// What has become of a client's update. The client may not know it yet.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum UpdateResult {
+    /// It has sent its write, on which storage has not decided.
+    Sent,
+    /// Storage has accepted its write.
+    Accepted {
+        /// Whether it held the lock then, according to the service.
+        had_lock: bool,
+        /// The lines that the write has erased.
+        overwritten: Vec<ClientId>,
+    },
+    /// Storage has rejected its write.
+    Rejected,
+    /// It has given up, and no write of it has arrived.
+    Aborted(AbortReason),
+}
+
+/// A message that a fault delays or has dropped.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct HeldMessage {
+    /// Its direction.
+    pub route: Route,
+    /// Its topic.
+    pub topic: MessageTopic,
+    /// Whether it never arrives.
+    pub is_dropped: bool,
+}
+
+impl ClientState {
+    pub(super) fn of(
+        id: ClientId,
+        run: &Run,
+        past: &[Event],
+        at: Time,
+        holder: Option<ClientId>,
+    ) -> ClientState {
+        let current =
+            run.trace.causes.activities[id.index()].iter().rfind(|own| own.span.from <= at);
+        let activity = current.map_or(Activity::Idle, |current| current.activity);
+        let mut state = ClientState {
+            id,
+            activity,
+            activity_duration: current
+                .map_or(Duration::ZERO, |current| at.since(current.span.from)),
+            exit: None,
+            belief: None,
+            renewals: 0,
+            lock_end: None,
+            copy: None,
+            stamp: None,
+            result: None,
+            partitions: Vec::new(),
+            lock_message: None,
+            storage_message: None,
+            clock: ClockOffset::default(),
+        };
+        let mut is_paused = false;
+        for (index, event) in past.iter().enumerate() {
+            if event.client() == Some(id) {
+                is_paused = matches!(event.kind, EventKind::Paused { .. })
+                    || is_paused && event.kind != EventKind::Resumed;
+                state.apply_own(run, index);
+                state.apply_fault(event, at);
+            } else {
+                state.apply_remote(run, index);
+            }
+        }
+        if is_paused && matches!(activity, Activity::Waiting(_)) {
+            state.activity = Activity::Paused;
+        }
+        if state.belief == Some(Belief::Holds) && holder != Some(id) {
+            state.belief = Some(Belief::WronglyHolds);
+        }
+        state
+    }
+
+    /// Applies a step of the client's own code.
+    fn apply_own(&mut self, run: &Run, index: usize) {
+        let (kind, check) = (run.trace.events[index].kind, run.setup().check.kind());
+        match kind {
+            EventKind::Acquired { token, value, .. } => {
+                (self.belief, self.result) = (Some(Belief::Holds), None);
+                let token = token.filter(|_| check == StorageCheckKind::Fencing);
+                let value = value.filter(|_| check == StorageCheckKind::LockValue);
+                self.stamp = token.map(Stamp::Token).or(value.map(Stamp::LockValue));
+            }
+            EventKind::Read { version, .. } => {
+                self.copy = Some(self.edited_copy(run, version, index));
+                if check == StorageCheckKind::Conditional {
+                    self.stamp = Some(Stamp::Version(version));
+                }
+            }
+            EventKind::WriteSent { .. } => {
+                self.result = Some(UpdateResult::Sent);
+                let fault = run.trace.causes.write_at(index).and_then(|write| write.fault);
+                self.storage_message = fault.map(|_| DELAYED_WRITE);
+            }
+            EventKind::Aborted { reason } => {
+                if matches!(self.result, None | Some(UpdateResult::Sent | UpdateResult::Aborted(_)))
+                {
+                    self.result = Some(UpdateResult::Aborted(reason));
+                }
+            }
+            EventKind::Renewed { .. } => self.renewals += 1,
+            EventKind::Retrying => {
+                (self.copy, self.stamp, self.lock_end, self.renewals) = (None, None, None, 0)
+            }
+            _ => {}
+        }
+        if kind.ends_belief() {
+            let is_told = matches!(kind, EventKind::LossDetected { .. });
+            self.belief = self.belief.and(is_told.then_some(Belief::HasLost));
+        }
+    }
+
+    fn edited_copy(&self, run: &Run, version: Version, event: usize) -> FileCopy {
+        let earlier = || run.accepted_writes.iter().filter(|accepted| accepted.event < event);
+        let read = earlier().find(|accepted| accepted.version == version);
+        let has_line = |line: &ClientId| {
+            *line == self.id || read.is_some_and(|read| read.authors.contains(line))
+        };
+        FileCopy {
+            lines: run.setup().client_ids().filter(has_line).collect(),
+            is_stale: earlier().any(|accepted| accepted.version > version),
+        }
+    }
+
+    /// Applies the start or the end of one of the client's faults.
+    fn apply_fault(&mut self, event: &Event, now: Time) {
+        match event.kind {
+            EventKind::Crashed => self.exit = Some(Exit::Crash),
+            EventKind::ShutDown { .. } => self.exit = Some(Exit::Shutdown),
+            EventKind::ClientClockChanged { direction, by, .. } => self.clock.adjust(direction, by),
+            EventKind::Partitioned { server, .. } => self.partitions.push(server),
+            EventKind::PartitionHealed { server } => self.partitions.retain(|open| *open != server),
+            EventKind::MessageDelayed { route, topic, by }
+                if by.is_none_or(|delay| now < event.at + delay) =>
+            {
+                let message = Some(HeldMessage { route, topic, is_dropped: by.is_none() });
+                match route {
+                    Route::ToStorage | Route::FromStorage => self.storage_message = message,
+                    Route::ToService(_) | Route::FromService(_) => self.lock_message = message,
+                }
+            }
+            // A dropped message matters until another one gets through.
+            EventKind::Acquired { .. } | EventKind::Renewed { .. } | EventKind::Finished => {
+                self.lock_message.take_if(|message| message.is_dropped);
+            }
+            EventKind::Read { .. } | EventKind::Retrying => {
+                self.storage_message.take_if(|message| message.is_dropped);
+            }
+            _ => {}
+        }
+    }
+
+    /// Applies what the lock service or storage does.
+    fn apply_remote(&mut self, run: &Run, index: usize) {
+        match run.trace.events[index].kind {
+            EventKind::Granted { client, .. } | EventKind::StaleLockRestored { client }
+                if client == self.id =>
+            {
+                self.lock_end = None
+            }
+            EventKind::LockEnded { client, reason } if client == self.id => {
+                self.lock_end = Some(reason)
+            }
+            EventKind::WriteBlocked { client } if client == self.id => {
+                self.storage_message = Some(DELAYED_WRITE)
+            }
+            EventKind::WriteRejected { write, .. } if write.client == self.id => {
+                (self.result, self.storage_message) = (Some(UpdateResult::Rejected), None)
+            }
+            EventKind::WriteAccepted { write, .. } if write.client == self.id => {
+                let accepted = run.accepted_writes.iter().find(|accepted| accepted.event == index);
+                self.storage_message = None;
+                self.result = accepted.map(|accepted| UpdateResult::Accepted {
+                    had_lock: accepted.has_lock,
+                    overwritten: accepted.overwritten.clone(),
+                });
+            }
+            EventKind::WriteAccepted { .. } => {
+                if let (Some(copy), None | Some(UpdateResult::Sent)) =
+                    (&mut self.copy, &self.result)
+                {
+                    copy.is_stale = true;
+                }
+            }
+            _ => {}
+        }
+    }
+}
+
+const DELAYED_WRITE: HeldMessage =
+    HeldMessage { route: Route::ToStorage, topic: MessageTopic::Write, is_dropped: false };

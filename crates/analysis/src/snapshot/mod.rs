@@ -1,0 +1,75 @@
+//! What the lock service, the clients and storage hold at one instant of a single update.
+//!
+//! A snapshot is folded from the events and causes up to its time, so it gives nothing away. Tenures
+//! and attempts would, because they are built with hindsight.
+
+mod client;
+mod service;
+mod storage;
+
+pub use client::{Belief, ClientState, Exit, FileCopy, HeldMessage, UpdateResult};
+use locksim_model::event::Node;
+use locksim_model::fault::ClockDirection;
+use locksim_model::{Duration, Event, EventKind, Time};
+pub use service::{FailoverPhase, LeaseState, LockEnd, LockState, ServerState, ServiceState};
+pub use storage::{Stamp, StorageState};
+
+use crate::Run;
+
+/// The state of a run at one instant.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Snapshot {
+    /// The lock and its servers.
+    pub service: ServiceState,
+    /// The clients, in alphabetical order.
+    pub clients: Vec<ClientState>,
+    /// The file, and what storage checks writes against.
+    pub storage: StorageState,
+}
+
+impl Snapshot {
+    /// Returns the state after all events up to and including `at`. Any time after the end of the
+    /// run gives its final state.
+    pub fn of(run: &Run, at: Time) -> Snapshot {
+        Snapshot::before(run, at, None)
+    }
+
+    /// Returns the state at `at` like [`Snapshot::of`], but stops before the event at the index
+    /// `pending`, if the service does several things at that instant. A client's activity is known
+    /// only by time, so an instant in which a client or storage goes on is not divided.
+    pub fn before(run: &Run, at: Time, pending: Option<usize>) -> Snapshot {
+        let at = at.min(run.trace.end);
+        let past = &run.trace.events[..run.trace.events.partition_point(|event| event.at <= at)];
+        let can_wait = |event: &Event| {
+            event.at == at
+                && (matches!(event.actor, Node::Server(_))
+                    || matches!(event.kind, EventKind::Partitioned { .. }))
+        };
+        let past = match pending.and_then(|index| past.split_at_checked(index)) {
+            Some((earlier, rest)) if rest.iter().all(can_wait) => earlier,
+            Some(_) | None => past,
+        };
+        let service = ServiceState::of(run, past, at);
+        let client = |id| ClientState::of(id, run, past, at, service.lock.holder());
+        let clients = run.setup().client_ids().map(client).collect();
+        Snapshot { service, clients, storage: StorageState::of(run, at) }
+    }
+}
+
+/// The sum of all adjustments of a clock.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub struct ClockOffset {
+    /// How far it has been set forward.
+    pub forward: Duration,
+    /// How far it has been set back.
+    pub backward: Duration,
+}
+
+impl ClockOffset {
+    fn adjust(&mut self, direction: ClockDirection, by: Duration) {
+        match direction {
+            ClockDirection::Forward => self.forward += by,
+            ClockDirection::Backward => self.backward += by,
+        }
+    }
+}
