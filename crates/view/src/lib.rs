@@ -5,10 +5,12 @@
 //! | --- | --- |
 //! | [`text`] | the summary sentence, step log, captions, labels and verdict |
 //! | [`diagram`] | the timeline's layout, animation and painting; the failure map |
+//! | [`cards`] | the state view: its words, and the copies that travel between its cards |
 //! | [`embed`] | the snippets that put a figure into another page |
 //! | [`export`] | a run as a file: GIF, text or JSON |
 //! | [`course`] | the lesson's chapters, the exercises and their grading |
 
+pub mod cards;
 pub mod course;
 pub mod diagram;
 pub mod embed;

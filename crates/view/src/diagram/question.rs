@@ -33,6 +33,7 @@ impl Question {
         };
         let playhead = Playhead {
             now: puzzle.now,
+            pending_event: None,
             keyframe: 0,
             caption: prompt_text(puzzle.prompt),
             is_intro: false,

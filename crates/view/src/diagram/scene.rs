@@ -153,6 +153,8 @@ pub struct SceneOptions<'a> {
     pub handles: &'a [HandleKind],
     /// Whether to say that the fault's handle can be dragged.
     pub has_drag_hint: bool,
+    /// Whether the clients speak during playback.
+    pub has_speech_bubbles: bool,
     /// Whether the steps of the explanation get markers.
     pub markers: Markers,
     /// The drag in progress, if any.
@@ -172,6 +174,7 @@ impl<'a> SceneOptions<'a> {
             playhead: None,
             handles: &[],
             has_drag_hint: true,
+            has_speech_bubbles: true,
             markers: Markers::Hidden,
             drag: None,
             loss_intervals: &[],
@@ -300,6 +303,7 @@ impl Scene {
                 Markers::Hidden | Markers::Shown => None,
             },
             has_drag_hint: options.has_drag_hint,
+            has_speech_bubbles: options.has_speech_bubbles,
             diverges_at: options.diverges_at.filter(|_| self.compared.is_some()),
             axis: Some(options.drag.map_or(options.axis, |drag| &drag.axis)),
             playhead: options.playhead,

@@ -1,5 +1,6 @@
 //! Integration tests of the text, the diagram and the course.
 
+mod cards;
 mod course;
 mod diagram;
 mod embedding;

@@ -10,6 +10,7 @@ use locksim_analysis::run::DelayedMessage;
 use locksim_analysis::sort::CompactSort as _;
 use locksim_analysis::{Run, annotate};
 use locksim_model::event::{LockEndReason, Write};
+use locksim_model::fact::Lease;
 use locksim_model::{ClientId, Duration, Route, Setup, StorageCheckKind, Time};
 
 use super::{Importance, InFlightMessage, Keyframe, KeyframeKind};
@@ -43,7 +44,7 @@ pub fn select_keyframes(run: &Run) -> Vec<Keyframe> {
             || !is_full && keyframes.iter().all(|existing| existing.caption != caption)
         {
             keyframes.push(classify(
-                Keyframe::new(annotated.at, caption),
+                Keyframe { event: Some(annotated.event), ..Keyframe::new(annotated.at, caption) },
                 &annotated.annotation,
                 run.setup(),
             ));
@@ -57,12 +58,32 @@ pub fn select_keyframes(run: &Run) -> Vec<Keyframe> {
         );
     }
     keyframes.compact_sort_by_key(|keyframe| keyframe.at);
+    extend_expiries(&mut keyframes, run);
     keyframes.insert(
         0,
         Keyframe::new(Time::ZERO, intro_caption(run.workload()).into())
             .with_major_importance(KeyframeKind::Intro),
     );
     keyframes
+}
+
+/// Lets playback rest where a lease has expired for the service too. The holder's own deadline comes
+/// first, because it allows for latency and clock drift.
+fn extend_expiries(keyframes: &mut [Keyframe], run: &Run) {
+    let mut next = run.end;
+    for keyframe in keyframes.iter_mut().rev() {
+        if keyframe.kind == KeyframeKind::LeaseExpiry
+            && let Some(tenure) = run.tenure_at(keyframe.at)
+            && tenure.lease_expired_at <= keyframe.at + EPSILON
+            && let Some(Lease { client, server, .. }) =
+                tenure.end.and_then(|end| Some(end.period?.lease))
+            && let Some(deadline) = run.trace.causes.deadline_at(client, server, keyframe.at)
+            && deadline <= next
+        {
+            keyframe.to = keyframe.to.max(deadline);
+        }
+        next = keyframe.from;
+    }
 }
 
 /// Assigns a keyframe its kind, importance and in-flight message.
@@ -92,9 +113,11 @@ fn classify(keyframe: Keyframe, annotation: &Annotation, setup: &Setup) -> Keyfr
         Annotation::Tenure(_, TenureAnnotation::Ended(end)) => {
             classify_tenure_end(keyframe, end, setup)
         }
-        Annotation::Server(_, ServerAnnotation::LeaderElected { .. }) => {
-            keyframe.with_minor_importance(KeyframeKind::Fault)
-        }
+        Annotation::Server(_, ServerAnnotation::LeaderElected { .. }) => Keyframe {
+            // The new leader immediately serves the requests that have waited for it.
+            pending_event: keyframe.event.map(|event| event + 1),
+            ..keyframe.with_minor_importance(KeyframeKind::Fault)
+        },
         Annotation::Server(
             _,
             ServerAnnotation::ClockJumped { .. }
@@ -197,7 +220,10 @@ fn classify_tenure_end(
     match (reason, kind) {
         (_, Some(TenureEndKind::Expired { at, .. })) => Keyframe {
             min_caption_ms: 1_300.0,
-            ..Keyframe::new(at, keyframe.caption).with_normal_importance(KeyframeKind::LeaseExpiry)
+            at,
+            from: at,
+            to: at,
+            ..keyframe.with_normal_importance(KeyframeKind::LeaseExpiry)
         },
         (LockEndReason::Released, _) if setup.workload.kind().repeats() => keyframe,
         (LockEndReason::Released | LockEndReason::Deleted { .. }, _) => {
@@ -254,6 +280,8 @@ impl Keyframe {
             caption,
             in_flight_caption: None,
             client: None,
+            event: None,
+            pending_event: None,
             from: at,
             to: at,
             message: None,

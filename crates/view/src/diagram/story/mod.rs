@@ -25,6 +25,10 @@ pub struct Keyframe {
     pub in_flight_caption: Option<String>,
     /// The client involved, if any.
     pub client: Option<ClientId>,
+    /// The index of the event, if the caption is about one.
+    event: Option<usize>,
+    /// The first event that the caption does not cover, if that precedes the next keyframe's.
+    pending_event: Option<usize>,
     /// The start of the simulation interval `from..to`, which playback skips while it shows this
     /// keyframe.
     from: Time,
@@ -102,6 +106,9 @@ pub struct InFlightMessage {
 pub struct Playhead {
     /// The simulation time.
     pub now: Time,
+    /// The index of the event that the captions have yet to reach, while they rest on a keyframe.
+    /// It tells apart keyframes that share an instant.
+    pub pending_event: Option<usize>,
     /// The index of the current keyframe.
     pub keyframe: usize,
     /// The current caption.
@@ -163,6 +170,7 @@ impl Story {
         };
         let at = |now: Time| Playhead {
             now,
+            pending_event: None,
             keyframe: index,
             caption: keyframe.caption.clone(),
             is_intro: keyframe.kind == KeyframeKind::Intro,
@@ -208,7 +216,11 @@ impl Story {
             if is_last { ease(((offset_ms - 350.0) / 600.0).within(0.0, 1.0)) } else { 0.0 };
         let impact_progress =
             if keyframe.is_loss_or_rejection() { (offset_ms / IMPACT_MS).min(1.0) } else { 1.0 };
+        let next_event = self.keyframes.get(index + 1).and_then(|next| next.event);
         Playhead {
+            pending_event: keyframe
+                .pending_event
+                .or(next_event.filter(|_| next_event > keyframe.event)),
             impact_progress,
             ..at(between(keyframe.to.max(keyframe.advance_from), axis.end(), outro_progress))
         }
@@ -251,8 +263,17 @@ impl Story {
     /// Returns the playback time at which the animation reaches simulation time `at`, in
     /// milliseconds.
     pub fn ms_to_reach(&self, at: Time, axis: &TimeAxis) -> f64 {
+        self.ms_to_reach_event(at, None, axis)
+    }
+
+    /// Returns the playback time at which the animation reaches `at`, and within that instant the
+    /// event with the given index, if any.
+    pub fn ms_to_reach_event(&self, at: Time, event: Option<usize>, axis: &TimeAxis) -> f64 {
+        let is_early = |Playhead { now, pending_event, .. }| {
+            now < at || now == at && pending_event.is_some() && pending_event <= event
+        };
         let mut elapsed_ms = 0.0;
-        while elapsed_ms < self.duration_ms - 20.0 && self.playhead_at(elapsed_ms, axis).now < at {
+        while elapsed_ms < self.duration_ms - 20.0 && is_early(self.playhead_at(elapsed_ms, axis)) {
             elapsed_ms += 20.0;
         }
         (elapsed_ms + 1.0).min(self.duration_ms - 1.0)
@@ -285,7 +306,8 @@ impl Keyframe {
     }
 }
 
-fn ease(progress: f64) -> f64 {
+/// Maps linear progress, from 0 to 1, to a movement that starts and ends slowly.
+pub fn ease(progress: f64) -> f64 {
     if progress < 0.5 {
         2.0 * progress * progress
     } else {

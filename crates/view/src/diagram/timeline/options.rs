@@ -72,6 +72,8 @@ pub struct DrawOptions<'a> {
     pub handles: &'a [HandleKind],
     /// Whether to say that the fault's handle can be dragged.
     pub has_drag_hint: bool,
+    /// Whether the clients speak during playback.
+    pub has_speech_bubbles: bool,
     /// The handle being dragged and the duration that it represents.
     pub drag: Option<(Handle, Duration)>,
     /// The time ranges in which the end of the fault leads to a lost update.
@@ -92,6 +94,7 @@ impl DrawOptions<'_> {
             steps: &[],
             highlighted_step: None,
             has_drag_hint: false,
+            has_speech_bubbles: true,
             diverges_at: None,
             is_upper_diagram: false,
             axis: None,

@@ -33,7 +33,9 @@ struct SpeechBubble {
 
 pub fn speech_bubbles(frame: &Frame) -> Drawing {
     let mut drawing = Drawing::default();
-    let Some(now) = frame.now() else { return drawing };
+    let Some(now) = frame.now().filter(|_| frame.options.has_speech_bubbles) else {
+        return drawing;
+    };
     if frame.options.layout == Layout::Sidebar || frame.run.workload().is_scheduled() {
         return drawing;
     }

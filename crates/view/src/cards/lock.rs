@@ -1,0 +1,195 @@
+//! The words on the card of the lock service.
+
+use locksim_analysis::Run;
+use locksim_analysis::run::Failover;
+use locksim_analysis::snapshot::{
+    FailoverPhase, LeaseState, LockEnd, LockState, ServerState, ServiceState,
+};
+use locksim_model::event::LockEndReason;
+use locksim_model::service::LeaseClock;
+use locksim_model::{ClientId, Duration, ServerId, Setup, StorageCheckKind};
+
+use super::Emphasis::{Alert, Quiet};
+use super::{Phrase, describe_offset, format_tenths};
+use crate::text::{labels, server_name, service_name, service_text};
+
+/// The most tiles that have room for the whole name of a server.
+const MAX_NAMED_TILES: u8 = 5;
+
+/// The card of the lock service.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct LockCard {
+    /// The name of the service, and what is wrong with it.
+    pub service: Phrase,
+    /// The holder and its lease.
+    pub meter: Meter,
+    /// The servers of a multi-server lock or of a failover.
+    pub tiles: Vec<ServerTile>,
+}
+
+/// The bar that drains with a lease or a lock-delay.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct Meter {
+    /// The client whose color it has.
+    pub holder: Option<ClientId>,
+    /// Who holds the lock, or why nobody does.
+    pub label: String,
+    /// The time that is left, or why there is no countdown.
+    pub countdown: String,
+    /// How full it is, from 0 to 1,000.
+    pub permille: u64,
+}
+
+/// One lock server.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct ServerTile {
+    /// The client whose lock it stores.
+    pub owner: Option<ClientId>,
+    /// What it stores, or that it is down.
+    pub content: Phrase,
+    /// Its name or the jump of its clock, if the run treats the servers differently.
+    pub label: Option<Phrase>,
+}
+
+impl LockCard {
+    pub(super) fn of(service: &ServiceState, run: &Run) -> LockCard {
+        let setup = run.setup();
+        let tiles = match run.failover() {
+            Some(failover) => failover_tiles(service, &failover),
+            None if setup.servers() > 1 => key_tiles(service, setup),
+            None => Vec::new(),
+        };
+        LockCard { service: condition(service, setup), meter: meter(service, setup), tiles }
+    }
+}
+
+fn servers(service: &ServiceState) -> impl Iterator<Item = (ServerId, &ServerState)> {
+    ServerId::first(ServerId::MAX).zip(&service.servers)
+}
+
+fn condition(service: &ServiceState, setup: &Setup) -> Phrase {
+    let name = service_name(setup.service.kind());
+    let backend = service_text(setup.service.kind()).backend.trim_start_matches("the ");
+    let profile = setup.profile();
+    let ignores_jumps =
+        profile.has_lease() && profile.lease_clock == LeaseClock::Monotonic && setup.slew.is_none();
+    let down = servers(service).filter(|(_, server)| server.is_down);
+    let server_fault = down.chain(servers(service)).find_map(|(id, server)| {
+        let name = if setup.servers() > 1 { server_name(id, setup) } else { backend.into() };
+        match describe_offset(server.clock, setup) {
+            _ if server.is_down => Some(Alert.of(format!("{name} is down"))),
+            Some(_) if ignores_jumps => Some(Quiet.of(format!("{name} ignores clock jump"))),
+            Some(offset) => Some(Alert.of(format!("{name}: clock {offset}"))),
+            None => server.has_restarted.then(|| Alert.of(format!("{name} has restarted"))),
+        }
+    });
+    match (service.failover, server_fault) {
+        _ if service.has_outage => Alert.of(format!("{backend} outage")),
+        (Some(FailoverPhase::Electing), _) => Alert.of(format!("{name}: election")),
+        (Some(FailoverPhase::SplitBrain(_)), _) => Alert.of(format!("{name}: split brain")),
+        (_, Some(fault)) => fault,
+        (Some(FailoverPhase::Complete), None) => Quiet.of(format!("{name}, after a failover")),
+        (None, None) if setup.servers() > 1 => {
+            Quiet.of(format!("{name}, {} servers", setup.servers()))
+        }
+        (None, None) => Quiet.of(name),
+    }
+}
+
+fn meter(service: &ServiceState, setup: &Setup) -> Meter {
+    let (profile, holder) = (setup.profile(), service.lock.holder());
+    let still = |label: String, countdown: &str, permille| Meter {
+        holder,
+        label,
+        countdown: countdown.into(),
+        permille,
+    };
+    let draining = |label, left: Duration, whole: Duration| {
+        let permille = left.as_micros() * 1_000 / whole.max(left).as_micros();
+        still(label, &format!("{} left", format_tenths(left)), permille)
+    };
+    let keys = |client| {
+        let count = service.servers.iter().filter(|server| server.key == Some(client)).count();
+        (count > 0).then(|| format!("{count} of {}", profile.servers))
+    };
+    match service.lock {
+        LockState::Unused => still("Nobody holds the lock".into(), "", 0),
+        LockState::Delayed(left) => {
+            draining("Lock-delay: no holder".into(), left, profile.lock_delay())
+        }
+        LockState::Free(end) => match keys(end.client) {
+            Some(keys) => still(format!("No holder: {} has only {keys}", end.client), "", 0),
+            None => still(format!("Free: {}", describe_end(end)), "", 0),
+        },
+        LockState::Held { holder, token, lease } => {
+            let token = token.filter(|_| setup.check.kind() == StorageCheckKind::Fencing);
+            let label = match token.map(|token| format!("token {token}")).or(keys(holder)) {
+                Some(detail) => format!("{holder} holds the lock, {detail}"),
+                None => format!("{holder} holds the lock"),
+            };
+            match lease {
+                LeaseState::Unlimited => still(label, "no expiry", 1_000),
+                LeaseState::Remaining(left) => draining(label, left, profile.granted_lease),
+                LeaseState::Suspended => still(label, "timer off", 1_000),
+                LeaseState::Expired => still(
+                    format!("{holder}’s lease has expired"),
+                    &format!("lock is still {holder}’s"),
+                    0,
+                ),
+            }
+        }
+    }
+}
+
+fn describe_end(LockEnd { client, reason }: LockEnd) -> String {
+    match reason {
+        LockEndReason::Released => format!("{client} has released the lock"),
+        LockEndReason::Expired => format!("{client}’s lease has expired"),
+        LockEndReason::StateLost => format!("no record of {client}’s lock"),
+        LockEndReason::Revoked => format!("{client}’s lock was revoked"),
+        LockEndReason::Disconnected => format!("{client}’s connection has closed"),
+        LockEndReason::ConnectionReused => format!("{client}’s connection was reused"),
+        LockEndReason::Deleted { by } => format!("{by} has deleted {client}’s lock"),
+    }
+}
+
+fn key_tiles(service: &ServiceState, setup: &Setup) -> Vec<ServerTile> {
+    let has_labels = setup.faults.iter().any(|fault| fault.target.server().is_some());
+    let tile = |(id, server): (ServerId, &ServerState)| ServerTile {
+        owner: server.key,
+        content: match server.key {
+            Some(owner) => Quiet.of(owner.letter()),
+            None if server.is_down || service.has_outage => Alert.of("down"),
+            None => Quiet.of("free"),
+        },
+        label: has_labels.then(|| match describe_offset(server.clock, setup) {
+            Some(offset) => Alert.of(offset),
+            None if setup.servers() > MAX_NAMED_TILES => Quiet.of(id.number().to_string()),
+            None => Quiet.of(server_name(id, setup)),
+        }),
+    };
+    servers(service).map(tile).collect()
+}
+
+fn failover_tiles(service: &ServiceState, failover: &Failover) -> Vec<ServerTile> {
+    let storing = |role: &str, owner: Option<ClientId>| ServerTile {
+        owner,
+        content: Quiet.of(owner.map_or("no lock".into(), |owner| format!("{owner}’s lock"))),
+        label: Some(Quiet.of(role)),
+    };
+    let ([first, second], holder) = (labels::failover_roles(failover), service.lock.holder());
+    let [old, new] = if failover.is_election {
+        ["Old leader", "New leader"]
+    } else {
+        ["Old primary", "Replica, now primary"]
+    };
+    let replaced = |content: &str| ServerTile { content: Alert.of(content), ..storing(old, None) };
+    Vec::from(match service.failover {
+        None => [storing(first, holder), storing(second, service.replicated_holder)],
+        Some(FailoverPhase::Electing) => [replaced("down"), storing("Followers, electing", holder)],
+        Some(FailoverPhase::SplitBrain(client)) => {
+            [replaced(&format!("still serves {client}")), storing(new, holder)]
+        }
+        Some(FailoverPhase::Complete) => [replaced("down"), storing(new, holder)],
+    })
+}

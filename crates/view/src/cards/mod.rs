@@ -1,0 +1,131 @@
+//! The state view: a card for the lock service, one for each client, and one for storage.
+//!
+//! [`Cards`] puts a snapshot into words. It states what is the case, and leaves causes to the
+//! verdict. Each text has a fixed number of lines on the page, and a part that is optional is there
+//! either for the whole run or not at all, so that no card changes its size.
+
+mod client;
+mod flights;
+mod lock;
+mod storage;
+
+pub use client::{ClientCard, Condition, Connection, ConnectionState};
+pub use flights::{Flights, FlyingCopy, Pose};
+pub use lock::{LockCard, Meter, ServerTile};
+use locksim_analysis::Run;
+use locksim_analysis::snapshot::{ClockOffset, Snapshot};
+use locksim_model::{ClientId, Duration, Setup, WorkloadKind};
+pub use storage::StorageCard;
+
+/// The most clients whose cards fit side by side.
+const MAX_CLIENTS: usize = 3;
+
+/// Returns whether the state view can show a run of `setup`.
+pub fn has_cards(setup: &Setup) -> bool {
+    match setup.workload.kind() {
+        WorkloadKind::Update => setup.client_ids().count() <= MAX_CLIENTS,
+        WorkloadKind::Cron | WorkloadKind::Leader => false,
+    }
+}
+
+/// The content of all cards at one instant.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct Cards {
+    /// The card of the lock service.
+    pub lock: LockCard,
+    /// The clients' cards, in alphabetical order.
+    pub clients: Vec<ClientCard>,
+    /// The card of storage.
+    pub storage: StorageCard,
+}
+
+impl Cards {
+    /// Returns the cards for a snapshot of a run that [has cards](has_cards).
+    pub fn of(run: &Run, snapshot: &Snapshot) -> Cards {
+        let setup = run.setup();
+        let client = |client| ClientCard::of(client, snapshot, setup);
+        Cards {
+            lock: LockCard::of(&snapshot.service, run),
+            clients: snapshot.clients.iter().map(client).collect(),
+            storage: StorageCard::of(&snapshot.storage, setup),
+        }
+    }
+}
+
+/// A few words on a card.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct Phrase {
+    /// The words, which may be none.
+    pub text: String,
+    /// How they stand out.
+    pub emphasis: Emphasis,
+}
+
+/// How a [`Phrase`] stands out.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub enum Emphasis {
+    /// Not at all.
+    #[default]
+    Quiet,
+    /// As the main point of its card.
+    Strong,
+    /// As a fault, a false belief or a loss.
+    Alert,
+    /// As a check that has stopped a stale write.
+    Safe,
+}
+
+impl Emphasis {
+    fn of(self, text: impl Into<String>) -> Phrase {
+        Phrase { text: text.into(), emphasis: self }
+    }
+}
+
+/// The file, or a copy of it. Each line is named by its writer.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct Sheet {
+    /// Its name.
+    pub title: Phrase,
+    /// The token, version or lock value that travels with it. Empty unless storage checks one.
+    pub stamp: String,
+    /// The lines that it has.
+    pub lines: Vec<ClientId>,
+    /// The lines that were overwritten.
+    pub lost_lines: Vec<ClientId>,
+}
+
+/// Returns the line that a client adds to the shopping list.
+pub fn list_item(client: ClientId) -> &'static str {
+    ["apples", "bread", "cheese", "dates", "eggs"][client.index()]
+}
+
+/// Formats a duration in one unit, rounded to a tenth: "4.6 s", "2.0 min".
+fn format_tenths(duration: Duration) -> String {
+    let (tenth_millis, unit) = match duration.as_millis() {
+        ..99_950 => (100, "s"),
+        99_950..5_997_000 => (6_000, "min"),
+        _ => (360_000, "h"),
+    };
+    let tenths = (duration.as_millis() + tenth_millis / 2) / tenth_millis;
+    format!("{}.{}\u{a0}{unit}", tenths / 10, tenths % 10)
+}
+
+/// Formats a duration like [`format_tenths`], but without a zero tenth: "6 s".
+fn format_short(duration: Duration) -> String {
+    format_tenths(duration).replace(".0", "")
+}
+
+/// Says how far a clock is off ("+6 s") or, if it is slewed, in which direction ("fast"). Returns
+/// `None` for a correct clock.
+fn describe_offset(
+    ClockOffset { forward, backward }: ClockOffset,
+    setup: &Setup,
+) -> Option<String> {
+    let (sign, pace) = if forward > backward { ('+', "fast") } else { ('−', "slow") };
+    let offset = forward.max(backward).saturating_sub(forward.min(backward));
+    (!offset.is_zero()).then(|| match setup.slew {
+        Some(_) => pace.into(),
+        None if offset.as_millis() < 100 => format!("{sign}{}\u{a0}ms", offset.as_millis().max(1)),
+        None => format!("{sign}{}", format_short(offset)),
+    })
+}

@@ -1,0 +1,72 @@
+//! The words on the card of storage.
+
+use locksim_analysis::run::{DecidingState, RejectedWrite};
+use locksim_analysis::snapshot::StorageState;
+use locksim_model::event::RejectReason;
+use locksim_model::{Setup, StorageCheck};
+
+use super::Emphasis::{Quiet, Safe, Strong};
+use super::{Phrase, Sheet};
+
+/// The card of storage.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct StorageCard {
+    /// The highest token or the version, if storage remembers one.
+    pub memory: Option<Phrase>,
+    /// Which writes storage rejects, or why it has rejected one. It has two lines.
+    pub rule: Phrase,
+    /// The file.
+    pub file: Sheet,
+}
+
+impl StorageCard {
+    pub(super) fn of(storage: &StorageState, setup: &Setup) -> StorageCard {
+        StorageCard {
+            memory: storage.memory.and_then(memory),
+            rule: storage.rejection.map_or_else(|| Quiet.of(rule(setup.check)), rejection),
+            file: Sheet {
+                title: Quiet.of("shopping-list.txt"),
+                stamp: String::new(),
+                lines: storage.lines.clone(),
+                lost_lines: storage.lost_lines.clone(),
+            },
+        }
+    }
+}
+
+fn memory(state: DecidingState) -> Option<Phrase> {
+    match state {
+        DecidingState::NoToken => Some(Quiet.of("highest token: none")),
+        DecidingState::HighestToken(token, _) => Some(Strong.of(format!("highest token: {token}"))),
+        DecidingState::Version(version, _) => Some(Strong.of(format!("version: v{version}"))),
+        DecidingState::NoKeys | DecidingState::Minority(..) | DecidingState::Majority(..) => None,
+    }
+}
+
+fn rule(check: StorageCheck) -> &'static str {
+    match check {
+        StorageCheck::Unchecked | StorageCheck::IdempotencyKey => "accepts every write",
+        StorageCheck::Fencing { validates_with_service: false, .. } => "rejects a lower token",
+        StorageCheck::Fencing { .. } => "asks the lock service about each token",
+        StorageCheck::Conditional => "rejects a copy of an older version",
+        StorageCheck::LockValue => "wants the latest lock value that it has seen",
+        StorageCheck::Transaction => "checks the lock at each commit",
+    }
+}
+
+fn rejection(RejectedWrite { write, reason, .. }: RejectedWrite) -> Phrase {
+    let reason = match (reason, write.token) {
+        (RejectReason::StaleToken { highest }, Some(token)) => {
+            format!("{token} is below {highest}")
+        }
+        (RejectReason::StaleToken { .. }, None) => "it has no token".into(),
+        (RejectReason::VersionMismatch { .. }, _) => {
+            format!("v{} is outdated", write.base_version)
+        }
+        (RejectReason::LockValueMismatch { .. }, _) => "outdated lock value".into(),
+        (RejectReason::InvalidSequencer, _) => "its token is invalid".into(),
+        (RejectReason::TransactionAborted, _) => "its lock is gone".into(),
+        (RejectReason::Duplicate, _) => "it is a duplicate".into(),
+    };
+    Safe.of(format!("{}’s write rejected:\n{reason}", write.client))
+}

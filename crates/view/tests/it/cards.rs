@@ -1,0 +1,237 @@
+//! Tests of the state view's words, their fit, and its flights.
+
+use std::collections::BTreeMap;
+use std::fmt::Write as _;
+
+use locksim_analysis::Run;
+use locksim_analysis::snapshot::Snapshot;
+use locksim_model::{ClientId, Time};
+use locksim_test_support::{mixed_setups, query_string, resolve_query, sample, sweep};
+use locksim_view::cards::{Cards, Emphasis, Flights, Phrase, Sheet, has_cards};
+use locksim_view::diagram::{
+    ColorRole, DrawOptions, Layout, Playhead, Scene, Shape, Story, axis, draw, palette::Shade,
+    text_width,
+};
+
+use crate::support::menus::menu_runs;
+
+fn runs() -> impl Iterator<Item = Run> {
+    let random =
+        sample(mixed_setups()).map(|params| params.resolve()).filter(|run| has_cards(run.setup()));
+    let random = random.take(sweep::input_count(3_000)).map(|run| Run::of(&run));
+    menu_runs().filter(|run| has_cards(run.setup())).chain(random)
+}
+
+fn cards_at(run: &Run, at: Time) -> Cards {
+    Cards::of(run, &Snapshot::of(run, at))
+}
+
+fn keyframes(run: &Run) -> Vec<Playhead> {
+    let (story, axis) = (Story::new(run), axis(&[run], 1_080.0, Layout::Wide));
+    (0..story.keyframes.len())
+        .map(|index| story.playhead_at(story.keyframe_shown_ms(index), &axis))
+        .collect()
+}
+
+#[test]
+fn file_has_the_lines_that_the_diagram_draws_at_the_playhead() {
+    for run in runs().step_by(3) {
+        let diagram = draw(&run, &DrawOptions::new(1_080.0, Layout::Wide));
+        let (lane, x) = (diagram.lanes.storage.data, |at| diagram.axis_left + diagram.axis.x(at));
+        for at in
+            (1..20).map(|step| diagram.axis.time(diagram.axis.width() * f64::from(step) / 20.0))
+        {
+            // A block's edge is no exact time.
+            if run.accepted_writes.iter().any(|write| (x(write.at) - x(at)).abs() < 4.0) {
+                continue;
+            }
+            let is_drawn = |line: &ClientId| {
+                diagram.shapes.iter().any(|shape| {
+                    let Shape::Polygon { corners, style } = shape else { return false };
+                    style.fill == Some(ColorRole::Client(*line, Shade::Base))
+                        && corners.iter().all(|corner| {
+                            (corner.y - lane.middle()).abs() < lane.height / 2.0 + 0.5
+                        })
+                        && corners.iter().any(|corner| corner.x < x(at))
+                        && corners.iter().any(|corner| corner.x > x(at))
+                })
+            };
+            let drawn: Vec<ClientId> = run.setup().client_ids().filter(is_drawn).collect();
+            assert_eq!(
+                cards_at(&run, at).storage.file.lines,
+                drawn,
+                "{} at {at}",
+                query_string(run.params())
+            );
+        }
+    }
+}
+
+/// Returns the texts that overflow their lines in `cards.css` at 320 px, where the font has 12 px.
+fn overflowing(cards: &Cards) -> Vec<String> {
+    let plain = |text: &str| text_width(text, 12, false);
+    let bold = |text: &str| text_width(text, 12, true);
+    let mut found = Vec::new();
+    let mut check = |Phrase { text, emphasis }: &Phrase, room: f64, lines: usize| {
+        // The estimate does not know curly quotes, which are as wide as this letter.
+        let fits = |line: &str| {
+            text_width(&line.trim().replace(['“', '”'], "x"), 12, *emphasis != Emphasis::Quiet)
+                <= room
+        };
+        let wraps = |(at, _)| fits(&text[..at]) && fits(&text[at..]);
+        let separator = if text.contains('\n') { '\n' } else { ' ' };
+        if !(fits(text) || lines == 2 && text.match_indices(separator).any(wraps)) {
+            found.push(format!("{text} in {room} px"));
+        }
+    };
+    let quiet = |text: &str| Phrase { text: text.into(), emphasis: Emphasis::Quiet };
+    let Cards { lock, clients, storage } = cards;
+    check(&lock.service, 278.0 - bold("Lock service "), 1);
+    check(&quiet(&lock.meter.countdown), 268.0 - bold(&lock.meter.label), 1);
+    for phrase in lock.tiles.iter().flat_map(|tile| tile.label.iter().chain([&tile.content])) {
+        check(phrase, 281.0 / lock.tiles.len() as f64, 1);
+    }
+    let (column, lines) = if clients.len() == 2 { (140.0, 1) } else { (93.0, 2) };
+    for client in clients {
+        for phrase in [&client.headline, &client.status].into_iter().chain(&client.clock) {
+            check(phrase, column - 10.0, lines);
+        }
+        for connection in [&client.to_service, &client.to_storage] {
+            check(&quiet(&connection.label), column + 4.0, 1);
+        }
+        if let Some(copy) = &client.copy {
+            let title = if lines == 1 { plain(&copy.title.text) } else { 0.0 };
+            check(&quiet(&copy.stamp), column - 19.0 - title, 1);
+        }
+    }
+    check(&storage.rule, 153.0, 2);
+    storage.memory.iter().for_each(|memory| check(memory, 153.0, 1));
+    found
+}
+
+#[test]
+fn texts_fit_and_no_card_gains_or_loses_a_line() {
+    let parts = |Cards { lock, clients, storage }: &Cards| {
+        let labels: Vec<bool> = lock.tiles.iter().map(|tile| tile.label.is_some()).collect();
+        let clocks: Vec<bool> = clients.iter().map(|client| client.clock.is_some()).collect();
+        (labels, clocks, storage.memory.is_some())
+    };
+    let mut defects = BTreeMap::new();
+    for run in runs() {
+        let (first, query) = (cards_at(&run, Time::ZERO), query_string(run.params()));
+        for event in run.trace.events.iter().step_by(1 + run.trace.events.len() / 100) {
+            let cards = cards_at(&run, event.at);
+            assert_eq!(parts(&cards), parts(&first), "{query}");
+            defects.extend(overflowing(&cards).into_iter().map(|text| (text, query.clone())));
+        }
+    }
+    assert!(defects.is_empty(), "{defects:#?}");
+}
+
+fn describe(Cards { lock, clients, storage }: &Cards) -> String {
+    let sheet = |Sheet { title, stamp, lines, lost_lines }: &Sheet| {
+        let lost = lost_lines.iter().map(|line| format!("{line} (lost)"));
+        let lines: Vec<String> = lines.iter().map(ToString::to_string).chain(lost).collect();
+        format!("{} [{}] {stamp}", title.text, lines.join(", "))
+    };
+    let row = |name: &str, texts: &[&String]| {
+        let texts: Vec<&str> =
+            texts.iter().map(|text| text.trim()).filter(|text| !text.is_empty()).collect();
+        format!("    {name}: {}\n", texts.join(" | ").replace('\n', " "))
+    };
+    let tiles: Vec<&str> = lock.tiles.iter().map(|tile| tile.content.text.as_str()).collect();
+    let mut text = row(
+        "lock",
+        &[&lock.service.text, &lock.meter.label, &lock.meter.countdown, &tiles.join(", ")],
+    );
+    for (name, client) in ["A", "B", "C"].into_iter().zip(clients) {
+        let copy = client.copy.as_ref().map(sheet).unwrap_or_default();
+        text += &row(
+            name,
+            &[
+                &client.to_service.label,
+                &client.headline.text,
+                &client.status.text,
+                &copy,
+                &client.to_storage.label,
+            ],
+        );
+    }
+    let memory = storage.memory.clone().unwrap_or_default();
+    text + &row("storage", &[&memory.text, &storage.rule.text, &sheet(&storage.file)])
+}
+
+#[test]
+fn cards_at_each_keyframe_match_their_snapshot() -> std::fmt::Result {
+    let mut text = String::new();
+    for query in [
+        "pause=8",
+        "scenario=delay&storage=fencing",
+        "service=chubby&scenario=crash",
+        "service=redlock&scenario=clock-jump",
+        "service=redis&scenario=failover",
+        "scenario=failover",
+    ] {
+        let run = Run::of(&resolve_query(query));
+        writeln!(text, "{query}")?;
+        for Playhead { caption, now, pending_event, .. } in keyframes(&run).into_iter().skip(1) {
+            write!(
+                text,
+                "  {caption}\n{}",
+                describe(&Cards::of(&run, &Snapshot::before(&run, now, pending_event)))
+            )?;
+        }
+        writeln!(text, "  At the end\n{}", describe(&cards_at(&run, Time::NEVER)))?;
+    }
+    insta::assert_snapshot!(text);
+    Ok(())
+}
+
+#[test]
+fn final_cards_say_only_what_has_happened() {
+    for (query, words) in [
+        ("service=redis&scenario=failover", "wrote with no lock | its line is lost"),
+        ("scenario=outage&work=12", "gave up waiting | unaware of its lock"),
+        ("scenario=hang", "renewals | “I hold the lock.” | hangs"),
+        (
+            "scenario=custom&faults=lose:storage-A:write,crash:A:2&retry-work=on",
+            "wrote its copy | crashed",
+        ),
+        ("service=redis&scenario=custom&faults=jump:A:work:6&check=on", "lease check failed"),
+        (
+            "service=redlock&scenario=custom&faults=crash:redis1:0.1:0.2,crash:redis2:1",
+            "redis 2 is down",
+        ),
+    ] {
+        let text = describe(&cards_at(&Run::of(&resolve_query(query)), Time::NEVER));
+        assert!(text.contains(words), "{query}:\n{text}");
+    }
+}
+
+/// Returns the movements of the flying copies, as in "A up".
+fn movements(query: &str) -> Vec<String> {
+    let scene = Scene::new(resolve_query(query));
+    let flights = Flights::new(&scene.run, scene.story(), &scene.axis(1_080.0));
+    let mut movements: Vec<Option<String>> = (0..scene.story().duration_ms as u32 / 40)
+        .map(|frame| {
+            let [before, after] =
+                [frame, frame + 1].map(|frame| flights.at(f64::from(frame * 40)).pop());
+            let (before, after) = before.zip(after)?;
+            let direction = if after.pose.down > before.pose.down { "down" } else { "up" };
+            Some(format!("{} {direction}", after.client))
+        })
+        .collect();
+    movements.dedup();
+    movements.into_iter().flatten().collect()
+}
+
+#[test]
+fn copy_travels_up_with_a_read_and_down_with_a_write() {
+    assert_eq!(movements(""), ["A up", "B up", "B down", "A down"]);
+}
+
+#[test]
+fn delayed_write_waits_on_its_way_and_rejected_write_bounces() {
+    let expected = ["A up", "A down", "B up", "B down", "A down", "A up"];
+    assert_eq!(movements("scenario=delay&storage=fencing"), expected);
+}
