@@ -31,6 +31,10 @@ const COMMON_BUNDLES: [(&str, &[&str]); 5] = [
     ("advice", &["advice"]),
 ];
 
+/// The chunk that every visitor of the page loads when it is idle. The little that it shares with
+/// other chunks comes with the page, so that it needs only one file, which nothing else needs.
+const IDLE_CHUNK: &str = "cards";
+
 fn main() -> Result<()> {
     let esbuild =
         env::args_os().nth(1).context("this program must be run by `cargo xtask build`")?;
@@ -115,7 +119,10 @@ fn group_modules(
         }
     }
     let mut files = BTreeMap::<String, Vec<String>>::new();
-    for (module, chunks) in users {
+    for (module, mut chunks) in users {
+        if chunks.len() > 1 && chunks.contains(IDLE_CHUNK) {
+            chunks.insert("page".into());
+        }
         let sole_chunk = chunks.first().filter(|_| chunks.len() == 1).map(String::as_str);
         let common = COMMON_BUNDLES
             .into_iter()
@@ -159,7 +166,8 @@ mod tests {
             ("page", "ui all"),
             ("advice", "all sums"),
             ("share", "ui all sums both gif"),
-            ("run", "both"),
+            ("run", "both list"),
+            ("cards", "list meter"),
             ("check", "all"),
         ];
         let dependencies =
@@ -170,8 +178,9 @@ mod tests {
             .collect();
         let expected = [
             "split_advice.wasm: sums",
+            "split_cards.wasm: meter",
             "split_common.wasm: all",
-            "split_page.wasm: ui",
+            "split_page.wasm: list ui",
             "split_share.wasm: gif",
             "split_shared.wasm: both",
         ];
