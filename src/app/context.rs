@@ -11,6 +11,7 @@ use super::controllers::next_step::NextStep;
 use super::controllers::playback::Playback;
 use super::controllers::resizer::Resizer;
 use super::controllers::tools::Tools;
+use super::state::cards::CardsState;
 use super::state::drag::DragState;
 use super::state::mode::Mode;
 use super::state::panels::PanelState;
@@ -31,8 +32,9 @@ pub fn provide(query_string: &str, placement: Placement) {
     let drag = bridge.add(DragState::default());
     let quiz = bridge.add(QuizState::default());
     let run = bridge.add(RunState::new(url));
-    bridge.add(Mode::derive(url, player, quiz, panels));
-    bridge.add(TimelineState::new(url, run, player, drag, quiz, panels));
+    let cards = bridge.add(CardsState::default());
+    let mode = bridge.add(Mode::derive(url, player, quiz, panels, cards));
+    bridge.add(TimelineState::new(url, run, player, drag, quiz, panels, mode));
     bridge.add(Playback::from_context());
     bridge.add(Navigator::from_context());
     bridge.add(Resizer::from_context());
@@ -73,6 +75,10 @@ pub fn use_run() -> RunState {
 }
 
 pub fn use_player() -> PlayerState {
+    expect_context()
+}
+
+pub fn use_cards() -> CardsState {
     expect_context()
 }
 

@@ -10,6 +10,7 @@ import { existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { after, before, describe, test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { Builder, By, Key, until } from "selenium-webdriver";
+import { cardDefects } from "./cards.mjs";
 import { serve } from "./server.mjs";
 
 /** Returns the path of Debian's WebKit test browser, which depends on the CPU architecture. */
@@ -111,6 +112,17 @@ for (const name of (process.env.ENGINES ?? "firefox,webkit").split(",")) {
       await expectText(".cap", "Client A reads the file");
       await (await find(".skip")).click();
       await expectText(".cap", "B’s write is lost.");
+    });
+
+    test("opens the state view by keyboard, and its cards fit and stay in place", async () => {
+      await open("?clients=3&storage=fencing");
+      // The cards load without a press, even where there are no idle callbacks.
+      await find(".state-view style");
+      await (await find("[data-id=state]")).sendKeys(Key.ENTER);
+      await expectText(".storage-card", "33 is below 35");
+      assert.deepEqual(await page.executeScript(cardDefects), []);
+      await (await find(".play")).sendKeys(Key.ARROW_RIGHT);
+      await expectText(".meter", "A holds the lock");
     });
 
     test("the next button prevents the lost update", async () => {

@@ -144,6 +144,19 @@ pub fn after_next_paint(should_wait: bool) -> RwSignal<bool> {
     is_painted
 }
 
+/// Returns a signal that becomes true once the browser is idle, and never during prerendering.
+pub fn when_idle() -> RwSignal<bool> {
+    let is_idle = RwSignal::new(false);
+    let notify = move || is_idle.set(true);
+    Effect::new(move || {
+        // Safari has no idle callbacks.
+        if request_idle_callback_with_handle(notify).is_err() {
+            set_timeout(notify, std::time::Duration::from_millis(200));
+        }
+    });
+    is_idle
+}
+
 /// Returns whether an element starts below the viewport.
 pub fn is_below_viewport(element: &Element) -> bool {
     Some(element.get_bounding_client_rect().top())

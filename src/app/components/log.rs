@@ -69,7 +69,7 @@ fn Entries(
     let is_quiz = move || mode.get().is_quiz();
     let entry = move |LogLine { number, at, text, event_index, .. }| {
         let seek = move |_| {
-            playback.seek(at);
+            playback.seek_event(at, event_index);
             browser::scroll_into_view(".diagram");
         };
         let class = move || match current.get() {

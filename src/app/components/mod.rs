@@ -1,6 +1,8 @@
 //! The components that display a run, on any page.
 
 pub mod caption;
+pub mod cards;
+pub mod cards_slot;
 pub mod copy_button;
 pub mod field;
 pub mod inline_figure;

@@ -42,7 +42,7 @@ fn Step(
             <button
                 data-id=format!("step-{number}")
                 tabindex="0"
-                on:click=move |_| playback.seek(untrack(at))
+                on:click=move |_| playback.seek_event(untrack(at), Some(event))
                 on:pointerenter=move |_| highlight()
                 on:pointerleave=move |_| unhighlight()
                 on:focus=move |_| highlight()

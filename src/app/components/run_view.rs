@@ -28,11 +28,14 @@ pub fn init_page(query_string: &str, placement: Placement) {
 pub fn RunView(
     /// The controls above the timeline.
     controls: AnyView,
+    /// The state view, which shares the timeline's place.
+    #[prop(optional)]
+    cards: Option<AnyView>,
     /// The caption below the timeline.
     children: Children,
 ) -> impl IntoView {
     shortcuts::listen();
-    view! { <div class="run"><SteadyHeight>{controls}</SteadyHeight><Player children /></div> }
+    view! { <div class="run"><SteadyHeight>{controls}</SteadyHeight><Player cards children /></div> }
 }
 
 /// Content above the timeline. It keeps its height while the user holds a handle, so that a longer
@@ -52,7 +55,7 @@ fn SteadyHeight(children: Children) -> impl IntoView {
 /// The timeline and its caption. They stick to the top of the page together, so that neither covers
 /// the other.
 #[component]
-fn Player(children: Children) -> impl IntoView {
+fn Player(cards: Option<AnyView>, children: Children) -> impl IntoView {
     let (element, height) = (NodeRef::<leptos::html::Div>::new(), RwSignal::new(0));
     Effect::new(move || {
         if let Some(element) = element.get() {
@@ -62,7 +65,7 @@ fn Player(children: Children) -> impl IntoView {
     });
     view! {
         <div class="player" node_ref=element style=move || format!("--player-height: {}", height.get())>
-            <Timeline />
+            <div class="views">{cards}<Timeline /></div>
             {children()}
         </div>
     }

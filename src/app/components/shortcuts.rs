@@ -26,7 +26,8 @@ fn key_handler() -> impl Fn(web_sys::KeyboardEvent) + Copy {
     let panels = use_panels();
     move |event| {
         let matches = |selector| browser::is_within(&event, selector);
-        let (is_in_control, is_in_player) = (matches(CONTROLS), matches(".play, .scrubber"));
+        let (is_in_control, is_in_player) =
+            (matches(CONTROLS), matches(".play, .scrubber, .cards-toggle"));
         let has_ctrl = event.ctrl_key() || event.meta_key();
         let is_figure = url.place() == Placement::Embedded;
         let shows_whole_run = !mode.get().is_in_playback();

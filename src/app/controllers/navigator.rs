@@ -9,6 +9,7 @@ use locksim_view::diagram::{Placement, Story};
 
 use super::playback::Playback;
 use crate::app::browser;
+use crate::app::state::cards::CardsState;
 use crate::app::state::drag::DragState;
 use crate::app::state::panels::{Panel, PanelState};
 use crate::app::state::player::PlayerState;
@@ -23,6 +24,7 @@ pub struct Navigator {
     url: UrlState,
     run: RunState,
     player: PlayerState,
+    cards: CardsState,
     drag: DragState,
     quiz: QuizState,
     timeline: TimelineState,
@@ -37,6 +39,7 @@ impl Navigator {
             url: expect_context(),
             run: expect_context(),
             player: expect_context(),
+            cards: expect_context(),
             drag: expect_context(),
             quiz: expect_context(),
             timeline: expect_context(),
@@ -68,7 +71,7 @@ impl Navigator {
     /// browser history.
     pub fn load(self, query_string: &str) {
         let (query, notices) = Query::parse(query_string);
-        self.player.reset();
+        self.leave_run_for(&query.params);
         self.drag.release();
         if query.compared().is_none() {
             self.panels.close(Panel::Compare);
@@ -77,6 +80,15 @@ impl Navigator {
         self.url.load(query, &notices);
         self.quiz.reset(self.url, self.run);
         self.seek_to_query();
+    }
+
+    /// Stops playback. Another service or scenario also starts with the timeline alone.
+    fn leave_run_for(self, next: &Params) {
+        self.player.reset();
+        let current = self.url.query_untracked().params;
+        if (current.service, current.scenario) != (next.service, next.scenario) {
+            self.cards.close_unless_chosen();
+        }
     }
 
     /// Discards all that the reader of a figure has done, and shows the author's query string.
@@ -98,7 +110,7 @@ impl Navigator {
 
     /// Stops playback, displays the whole run of `query`, and records the change in the history.
     pub fn navigate(self, change: Change, query: Query) {
-        self.player.reset();
+        self.leave_run_for(&query.params);
         match change {
             Change::Step => {
                 self.drag.release();
@@ -114,6 +126,7 @@ impl Navigator {
     pub fn open(self, query: Query) {
         let ViewOptions { theme, present, .. } = self.url.query_untracked().view;
         self.panels.close(Panel::Compare);
+        self.cards.close_unless_chosen();
         self.url.reset_choices();
         self.navigate(
             Change::Step,

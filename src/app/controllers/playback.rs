@@ -6,6 +6,7 @@ use locksim_model::Time;
 use locksim_view::diagram::{Placement, Story};
 
 use crate::app::browser;
+use crate::app::state::cards::CardsState;
 use crate::app::state::drag::DragState;
 use crate::app::state::player::PlayerState;
 use crate::app::state::quiz::QuizState;
@@ -17,6 +18,7 @@ use crate::app::state::timeline::TimelineState;
 pub struct Playback {
     run: RunState,
     player: PlayerState,
+    cards: CardsState,
     drag: DragState,
     quiz: QuizState,
     timeline: TimelineState,
@@ -28,6 +30,7 @@ impl Playback {
         Playback {
             run: expect_context(),
             player: expect_context(),
+            cards: expect_context(),
             drag: expect_context(),
             quiz: expect_context(),
             timeline: expect_context(),
@@ -51,6 +54,7 @@ impl Playback {
     pub fn play(self, from: impl FnOnce(&Story) -> f64 + 'static) {
         self.run.when_ready(move || {
             self.drag.release();
+            self.cards.open_for_playback();
             let scene = self.run.scene_untracked();
             let until = self.end_ms();
             let from = Some(from(scene.story())).filter(|from| *from < until).unwrap_or_default();
@@ -83,10 +87,16 @@ impl Playback {
 
     /// Seeks to a simulation time and pauses. Does nothing while a quiz question is unanswered.
     pub fn seek(self, at: Time) {
+        self.seek_event(at, None);
+    }
+
+    /// Seeks like [`Playback::seek`], and within that instant to the event with the given index.
+    pub fn seek_event(self, at: Time, event: Option<usize>) {
         self.run.when_ready(move || {
             if untrack(|| self.quiz.open_question()).is_none() {
                 let axis = self.timeline.axis_untracked();
-                self.player.seek(self.run.scene_untracked().story().ms_to_reach(at, &axis));
+                self.player
+                    .seek(self.run.scene_untracked().story().ms_to_reach_event(at, event, &axis));
             }
         });
     }

@@ -9,6 +9,7 @@ use web_sys::HtmlElement;
 
 use super::{LoadError, replace_content};
 use crate::app::browser;
+use crate::app::components::cards::StateView;
 use crate::app::components::map::Map;
 use crate::app::components::panels::compare::Compare;
 use crate::app::components::panels::faults::Faults;
@@ -37,6 +38,7 @@ chunk!(compare from run: view! { <Compare /> });
 chunk!(faults from faults: view! { <Faults /> });
 chunk!(course from faults: view! { <Course /> });
 chunk!(map from map: view! { <Map /> });
+chunk!(cards from cards: view! { <StateView /> });
 chunk!(share from share: view! { <Share /> });
 chunk!(service_table from run: view! { <ServiceTable /> });
 
@@ -48,6 +50,7 @@ pub enum Chunk {
     Compare,
     Faults,
     Map,
+    Cards,
     Share,
     ServiceTable,
     Course,
@@ -67,6 +70,7 @@ impl Chunk {
             Chunk::Faults => Box::pin(async move { faults(container, contexts).await.is_ok() }),
             Chunk::Course => Box::pin(async move { course(container, contexts).await.is_ok() }),
             Chunk::Map => Box::pin(async move { map(container, contexts).await.is_ok() }),
+            Chunk::Cards => Box::pin(async move { cards(container, contexts).await.is_ok() }),
             Chunk::Share => Box::pin(async move { share(container, contexts).await.is_ok() }),
             Chunk::ServiceTable => {
                 Box::pin(async move { service_table(container, contexts).await.is_ok() })

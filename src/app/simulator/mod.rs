@@ -12,6 +12,7 @@ use locksim_view::text::{premise, workload_note};
 
 use crate::app::browser;
 use crate::app::components::caption::{Caption, PrintedUrl};
+use crate::app::components::cards_slot::{CardsSlot, CardsToggle};
 use crate::app::components::log::Log;
 use crate::app::components::panel_frame::{MapPanel, Panels};
 use crate::app::components::run_view::{Notices, RunView, init_page};
@@ -83,7 +84,7 @@ pub fn Simulator(
     let reply = reply.filter(|_| untrack(|| url.run()) == request.0);
     use_run().follow_ups().preload(reply.map(|reply| Response { request, reply }.into()));
     let height = move || format!("--height: {}", timeline.frame().diagram.height as i32);
-    let controls = view! { <Notices /> <Sentence /> <WorkloadNote /> }.into_any();
+    let controls = view! { <Notices /> <Sentence /> <WorkloadNote /> <CardsToggle /> }.into_any();
     view! {
         <div class="masthead">
             <h1>"A lock can be gone while its holder still uses it"</h1>
@@ -92,7 +93,7 @@ pub fn Simulator(
         </div>
         <div class="workbench" style=height data-follow-up=default_follow_up>
             <Experiments />
-            <RunView controls><Caption /></RunView>
+            <RunView controls cards=CardsSlot().into_any()><Caption /></RunView>
             <div class="side"><ToolsMenu /><div class="panels"><Panels /><MapPanel /></div></div>
             <div class="log-slot">{move || has_log.get().then(Log)}</div>
         </div>

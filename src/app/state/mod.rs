@@ -3,6 +3,7 @@
 //! Each object writes only its own signals, although it may read from the others. Actions that
 //! change several objects belong in `controllers`.
 
+pub mod cards;
 pub mod drag;
 pub mod mode;
 pub mod panels;

@@ -3,7 +3,10 @@
 
 use leptos::prelude::*;
 use locksim_params::schema;
+use locksim_view::cards::has_cards;
+use locksim_view::diagram::Placement;
 
+use super::cards::CardsState;
 use super::panels::{Panel, PanelState};
 use super::player::PlayerState;
 use super::quiz::QuizState;
@@ -39,6 +42,15 @@ pub enum PageLayout {
     Exercise,
 }
 
+/// Whether the cards of the state view are shown.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum CardsVisibility {
+    /// The run has no cards, or they would give an answer away, or a tool needs their place.
+    Unavailable,
+    Closed,
+    Open,
+}
+
 /// What is shown, derived from the other state objects.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub struct Mode {
@@ -48,6 +60,7 @@ pub struct Mode {
     /// The panel that is visible with its title and close button.
     pub panel: Option<Panel>,
     pub shows_map: bool,
+    pub cards: CardsVisibility,
 }
 
 impl Mode {
@@ -57,6 +70,7 @@ impl Mode {
         player: PlayerState,
         quiz: QuizState,
         panels: PanelState,
+        cards: CardsState,
     ) -> Memo<Mode> {
         Memo::new(move |_| {
             let (query, progress) = (url.query(), player.progress());
@@ -76,16 +90,32 @@ impl Mode {
                 0 if url.is_presenting() => PageLayout::Slides,
                 0 => PageLayout::Standard,
             };
-            let mode =
-                Mode { disclosure, playback, layout, panel: None, shows_map: query.shows_map() };
+            let mode = Mode {
+                disclosure,
+                playback,
+                layout,
+                panel: None,
+                shows_map: query.shows_map(),
+                cards: CardsVisibility::Unavailable,
+            };
             let is_offered = |panel: &Panel| {
                 url.offers("tools") || *panel == Panel::Faults && url.offers(schema::FAULTS.name)
             };
             let allows_panel = layout == PageLayout::Standard && !mode.hides_outcome();
-            Mode {
-                panel: panels.current().filter(|panel| allows_panel && is_offered(panel)),
-                ..mode
-            }
+            let panel = panels.current().filter(|panel| allows_panel && is_offered(panel));
+            let has_place = url.place() == Placement::Page
+                && layout != PageLayout::Exercise
+                && panel.is_none()
+                && !mode.shows_map;
+            let is_covered = query.compared().is_none() && has_cards(query.run().setup());
+            let cards = if !has_place || !is_covered || mode.hides_outcome() {
+                CardsVisibility::Unavailable
+            } else if cards.is_open() {
+                CardsVisibility::Open
+            } else {
+                CardsVisibility::Closed
+            };
+            Mode { panel, cards, ..mode }
         })
     }
 
@@ -112,13 +142,17 @@ impl Mode {
         self.playback == PlaybackPhase::InProgress
     }
 
+    pub fn shows_cards(self) -> bool {
+        self.cards == CardsVisibility::Open
+    }
+
     pub fn is_presenting(self) -> bool {
         self.layout == PageLayout::Slides
     }
 
     /// Returns the name and value of each attribute of the root element. A default has no
     /// attribute, so that the static HTML needs none.
-    pub fn attributes(self) -> [(&'static str, Option<&'static str>); 5] {
+    pub fn attributes(self) -> [(&'static str, Option<&'static str>); 6] {
         let disclosure = match self.disclosure {
             Disclosure::Outcome => None,
             Disclosure::Question => Some("question"),
@@ -146,6 +180,7 @@ impl Mode {
             ("data-layout", layout),
             ("data-panel", panel),
             ("data-map", self.shows_map.then_some("")),
+            ("data-cards", self.shows_cards().then_some("")),
         ]
     }
 }

@@ -9,6 +9,7 @@ use locksim_view::diagram::{
 };
 
 use super::drag::DragState;
+use super::mode::Mode;
 use super::panels::{Panel, PanelState};
 use super::player::PlayerState;
 use super::quiz::QuizState;
@@ -46,6 +47,7 @@ impl TimelineState {
         drag: DragState,
         quiz: QuizState,
         panels: PanelState,
+        mode: Memo<Mode>,
     ) -> TimelineState {
         let (width, divergence) = (RwSignal::new(DEFAULT_WIDTH), RwSignal::new(None));
         let scale = RwSignal::new(None::<Arc<Scene>>);
@@ -71,6 +73,7 @@ impl TimelineState {
                 || panels.is_open(Panel::Options) && width.get() < Layout::WIDE_MIN_WIDTH;
             if has_other_text || is_covered { Markers::Hidden } else { markers.get() }
         });
+        let shows_cards = Memo::new(move |_| mode.get().shows_cards());
         let frame = memo_without_eq(move || {
             let (scene, axis, handle) = (run.scene(), axis.get(), drag.handle());
             let elapsed = player.progress().elapsed;
@@ -88,6 +91,8 @@ impl TimelineState {
                 playhead: playhead.as_ref(),
                 handles: &handles.get(),
                 has_drag_hint: !drag.has_dragged(),
+                // The cards say the same.
+                has_speech_bubbles: !shows_cards.get(),
                 markers: visible_markers.get(),
                 drag: handle.as_ref(),
                 loss_intervals: follow_up.as_ref().map_or(&[], |it| &it.reply.loss_intervals),
@@ -127,6 +132,10 @@ impl TimelineState {
 
     /// Returns the time axis. While a handle is being dragged, the displayed axis may differ, so
     /// read it from the frame instead.
+    pub fn axis(self) -> Arc<TimeAxis> {
+        self.axis.get()
+    }
+
     pub fn axis_untracked(self) -> Arc<TimeAxis> {
         self.axis.get_untracked()
     }

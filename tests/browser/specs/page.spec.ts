@@ -20,8 +20,8 @@ import {
 const play = (page: Page) => page.locator("#simulator").getByRole("button", { name: "Play", exact: true });
 const next = (page: Page) => page.locator("#simulator .next-btn:visible");
 
-/** Four pages, four experiments, the lesson, five settings, two handles, Play, the next step, Tools and Share. */
-const MAX_CONTROLS = 20;
+/** Four pages, four experiments, the lesson, five settings, the state, two handles, Play, the next step, Tools and Share. */
+const MAX_CONTROLS = 21;
 
 for (const { width, height } of SCREENS) {
   test(`the sentence, diagram and headline are above the fold at ${width} x ${height}`, {

@@ -10,6 +10,9 @@ import { blockRequests, caption, diagram, useTool } from "../simulator";
 const FIRST_DIAGRAM = 30;
 const LINK = 370;
 const CONTROLS = 660;
+const CARDS = 50;
+
+const CARDS_FILE = "split_cards.wasm";
 
 /**
  * Records a page's requests. `size` prints and sums the sizes of the files that match a pattern.
@@ -40,8 +43,12 @@ test(`the first diagram needs at most ${FIRST_DIAGRAM} kB, and the controls at m
   baseURL,
 }) => {
   const { requested, size } = trackRequests(page, baseURL!);
+  await page.route(`**/${CARDS_FILE}`, (route) => route.abort());
   await page.goto("./", { waitUntil: "networkidle" });
   await expect(diagram(page)).toBeVisible();
+  // Anything else that the cards ask for counts toward the controls.
+  await expect(page.locator(".state-view [role=alert]")).toBeAttached();
+  for (const url of requested) if (url.endsWith(CARDS_FILE)) requested.delete(url);
   expect(await size("the first diagram", /(\/|\.css)$/)).toBeLessThanOrEqual(FIRST_DIAGRAM);
   expect(await size("everything but the app", /(?<!lock-simulator.*|\.wasm)$/)).toBeLessThanOrEqual(40);
   expect(await size("the controls", /./)).toBeLessThanOrEqual(CONTROLS);
@@ -57,10 +64,17 @@ test(`a shared link's diagram and verdict need at most ${LINK} kB`, async ({ pag
   expect(await size("a link", /(?<!split_.*)$/)).toBeLessThanOrEqual(LINK);
 });
 
+test(`the cards load without a press, and need at most ${CARDS} kB`, async ({ page, baseURL }) => {
+  const { size } = trackRequests(page, baseURL!);
+  await page.goto("./");
+  await expect(page.locator(".state-view style")).toBeAttached();
+  expect(await size("the cards", new RegExp(CARDS_FILE))).toBeLessThanOrEqual(CARDS);
+});
+
 test("a panel loads at most three more WebAssembly files", async ({ page, baseURL }) => {
   await page.goto("./", { waitUntil: "networkidle" });
   // On a busy machine, the network can be idle before the page has asked for its own files.
-  await expect(diagram(page)).toBeVisible();
+  await expect(page.locator(".state-view style")).toBeAttached();
   const { requested } = trackRequests(page, baseURL!);
   await useTool(page, "Options");
   await expect(page.locator(".opts")).toBeVisible();

@@ -8,13 +8,14 @@ use canvas::Canvas;
 use handles::Handle;
 use leptos::either::Either;
 use leptos::prelude::*;
-use locksim_view::diagram::{HandleKind, KeyframeKind};
+use locksim_view::diagram::{HandleKind, KeyframeKind, Layout};
 use scrubber::Scrubber;
 
 use crate::app::browser;
 use crate::app::context::{use_mode, use_run, use_timeline};
 
-/// The layout width of a slide in pixels, before it is scaled to the screen.
+/// The layout width of a slide in pixels, before it is scaled to the screen. Beside the cards it is
+/// less, so that the labels stay large.
 const SLIDE_WIDTH: f64 = 760.0;
 
 /// The widths at which the main page's timeline is prerendered, in pixels, each with its CSS class.
@@ -37,14 +38,16 @@ pub fn Timeline() -> impl IntoView {
     let available = RwSignal::new(untrack(|| timeline.width()));
     browser::track_width(stage, available);
     // Other changes of the mode must not repaint the canvas.
-    let is_presenting = Memo::new(move |_| mode.get().is_presenting());
+    let slide_width = Memo::new(move |_| {
+        let width = if mode.get().shows_cards() { Layout::WIDE_MIN_WIDTH } else { SLIDE_WIDTH };
+        mode.get().is_presenting().then_some(width)
+    });
     Effect::new(move || {
-        let width =
-            if is_presenting.get() { available.get().min(SLIDE_WIDTH) } else { available.get() };
+        let width = slide_width.get().map_or(available.get(), |slide| available.get().min(slide));
         timeline.set_width(width);
     });
     let zoom = Signal::derive(move || {
-        if is_presenting.get() { (available.get() / SLIDE_WIDTH).max(1.0) } else { 1.0 }
+        slide_width.get().map_or(1.0, |slide| (available.get() / slide).max(1.0))
     });
     let can_scrub = Memo::new(move |_| {
         let mode = mode.get();

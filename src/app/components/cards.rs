@@ -1,0 +1,188 @@
+//! The cards of the state view, which show the lock, the clients' copies and the file at the playhead.
+
+use leptos::prelude::*;
+use locksim_analysis::snapshot::{Belief, Snapshot};
+use locksim_model::{ClientId, StorageCheckKind, Time};
+use locksim_view::cards::{
+    Cards, ClientCard, Condition, Connection, ConnectionState, Emphasis, Flights, FlyingCopy,
+    Meter, Phrase, Pose, ServerTile, Sheet, StorageCard, list_item,
+};
+
+use crate::app::browser;
+use crate::app::context::{use_cards, use_mode, use_player, use_run, use_timeline};
+
+/// The styles come with the chunk, so that the first download does without them.
+const STYLES: &str = include_str!("../../../style/components/cards.css");
+
+/// The state view, which is empty while it is closed or its run is being simulated.
+#[component]
+pub fn StateView() -> impl IntoView {
+    let (run, mode) = (use_run(), use_mode());
+    use_cards().mark_loaded();
+    let is_shown = Memo::new(move |_| mode.get().shows_cards() && !run.is_pending());
+    view! { <style>{STYLES}</style> {move || is_shown.get().then(Board)} }
+}
+
+/// All cards. Each has a memo of its own, so that a frame usually updates only the meter.
+#[component]
+fn Board() -> impl IntoView {
+    let (run, timeline) = (use_run(), use_timeline());
+    let now = Memo::new(move |_| timeline.now());
+    let pending = Memo::new(move |_| timeline.frame().playhead.as_ref()?.pending_event);
+    let cards = Memo::new(move |_| {
+        let run = &run.scene().run;
+        Cards::of(run, &Snapshot::before(run, now.get().unwrap_or(Time::NEVER), pending.get()))
+    });
+    let count = Memo::new(move |_| cards.read().clients.len());
+    let client = move |id: ClientId| {
+        let card = Memo::new(move |_| cards.read().clients.get(id.index()).cloned());
+        move || card.get().map(|card| view! { <Client id card /> })
+    };
+    let storage = Memo::new(move |_| cards.read().storage.clone());
+    let has_check = move || run.scene().run.setup().check.kind() != StorageCheckKind::Unchecked;
+    view! {
+        <div class="cards" data-clients=move || count.get().to_string() data-checked=has_check>
+            <LockService cards />
+            {move || ClientId::first(count.get()).map(client).collect_view()}
+            {move || view! { <Storage card=storage.get() /> }}
+            <FlyingCopies />
+        </div>
+    }
+}
+
+/// The card of the lock service.
+#[component]
+fn LockService(cards: Memo<Cards>) -> impl IntoView {
+    let service = Memo::new(move |_| cards.read().lock.service.clone());
+    let tiles = Memo::new(move |_| cards.read().lock.tiles.clone());
+    let tile = |ServerTile { owner, content, label }| {
+        view! { <li data-client=owner.map(|owner| owner.to_string())>{label.map(phrase)}{phrase(content)}</li> }
+    };
+    view! {
+        <div class="card lock-card">
+            <div class="card-title"><h2>"Lock service"</h2>{move || phrase(service.get())}</div>
+            <ol class="tiles" aria-label="Servers">{move || tiles.get().into_iter().map(tile).collect_view()}</ol>
+            <LeaseMeter meter=Memo::new(move |_| cards.read().lock.meter.clone()) />
+        </div>
+    }
+}
+
+/// The bar that drains. Its words are there twice, because their color changes where the fill ends.
+#[component]
+fn LeaseMeter(meter: Memo<Meter>) -> impl IntoView {
+    let words = move || {
+        view! { <b>{move || meter.get().label}</b> " " <span>{move || meter.get().countdown}</span> }
+    };
+    let clip =
+        move || format!("clip-path: inset(0 calc({}% / 10) 0 0)", 1_000 - meter.read().permille);
+    view! {
+        <div class="meter" data-client=move || meter.read().holder.map(|holder| holder.to_string())>
+            <p>{words()}</p>
+            <p class="meter-fill" aria-hidden="true" style=clip>{words()}</p>
+        </div>
+    }
+}
+
+/// A client's card, with its connections to the lock service and to storage.
+#[component]
+fn Client(id: ClientId, card: ClientCard) -> impl IntoView {
+    let ClientCard { condition, belief, headline, status, clock, copy, to_service, to_storage } =
+        card;
+    let condition = match condition {
+        Condition::Running => None,
+        Condition::Stalled => Some("stalled"),
+        Condition::Stopped => Some("stopped"),
+    };
+    let mark = (belief == Some(Belief::WronglyHolds))
+        .then(|| view! { <b class="false-belief">"wrong"</b> });
+    let belief = belief.map(|belief| match belief {
+        Belief::Holds => "holds",
+        Belief::WronglyHolds => "wrong",
+        Belief::HasLost => "lost",
+    });
+    view! {
+        <div class="client-column" data-client=id.to_string()>
+            <div class="card client-card" data-condition=condition data-belief=belief>
+                <div class="card-title"><h2><span>"Client "</span>{id.to_string()}</h2>{mark}</div>
+                <div class="client-words">{phrase(headline)}{phrase(status)}</div>
+                {clock.map(|clock| view! { <div class="client-clock">{phrase(clock)}</div> })}
+                <div class="sheet-slot">{copy.map(|sheet| view! { <SheetView sheet /> })}</div>
+            </div>
+            {[to_service, to_storage].map(connection)}
+        </div>
+    }
+}
+
+/// The card of storage.
+#[component]
+fn Storage(card: StorageCard) -> impl IntoView {
+    view! {
+        <div class="card storage-card">
+            <div class="storage-words"><h2>"Storage"</h2>{card.memory.map(phrase)}{phrase(card.rule)}</div>
+            <SheetView sheet=card.file />
+        </div>
+    }
+}
+
+/// The copies that travel. They stay in the air when playback stops only where the timeline's message does.
+#[component]
+fn FlyingCopies() -> impl IntoView {
+    let (run, timeline, player) = (use_run(), use_timeline(), use_player());
+    let flights = Memo::new(move |_| {
+        let scene = run.scene();
+        Flights::new(&scene.run, scene.story(), &timeline.axis())
+    });
+    let copies = Memo::new(move |_| {
+        let (progress, frame) = (player.progress(), timeline.frame());
+        let is_moving = progress.is_playing || frame.playhead.as_ref()?.message.is_some();
+        let elapsed = progress.elapsed.filter(|_| is_moving)?;
+        Some(flights.read().at(elapsed))
+            .filter(|copies| !copies.is_empty() && !browser::prefers_reduced_motion())
+    });
+    let copy = |FlyingCopy { client, sheet, pose: Pose { across, down, size } }| {
+        let style = format!(
+            "--column: {}; --across: {across}; --down: {down}; --size: {size}",
+            client.index()
+        );
+        view! { <div class="flying" aria-hidden="true" style=style><SheetView sheet /></div> }
+    };
+    move || copies.get().into_iter().flatten().map(copy).collect_view()
+}
+
+/// The file, or a copy of it.
+#[component]
+fn SheetView(sheet: Sheet) -> impl IntoView {
+    let Sheet { title, stamp, lines, lost_lines } = sheet;
+    let letter =
+        |writer: ClientId| view! { <b data-client=writer.to_string()>{writer.to_string()}</b> " " };
+    let kept = |&writer: &ClientId| view! { <li>{letter(writer)}{list_item(writer)}</li> };
+    let lost = |&writer: &ClientId| {
+        view! { <li class="lost-line">{letter(writer)}<s>{list_item(writer)}</s>" lost"</li> }
+    };
+    view! {
+        <div class="sheet">
+            <div class="sheet-title">{phrase(title)}<span>{stamp}</span></div>
+            <ul>{lines.iter().map(kept).collect_view()}{lost_lines.iter().map(lost).collect_view()}</ul>
+        </div>
+    }
+}
+
+fn connection(Connection { state, label }: Connection) -> impl IntoView {
+    let state = match state {
+        ConnectionState::Idle => None,
+        ConnectionState::Holding => Some("holding"),
+        ConnectionState::Delayed => Some("delayed"),
+        ConnectionState::Broken => Some("broken"),
+    };
+    view! { <div class="connection" data-state=state><span>{label}</span></div> }
+}
+
+fn phrase(Phrase { text, emphasis }: Phrase) -> impl IntoView {
+    let emphasis = match emphasis {
+        Emphasis::Quiet => "quiet",
+        Emphasis::Strong => "strong",
+        Emphasis::Alert => "alert",
+        Emphasis::Safe => "safe",
+    };
+    view! { <p data-emphasis=emphasis>{text}</p> }
+}

@@ -1,0 +1,35 @@
+//! The parts of the state view that the page has before its cards have loaded.
+
+use leptos::prelude::*;
+
+use crate::app::browser;
+use crate::app::context::{use_cards, use_mode};
+use crate::app::lazy::views::{Chunk, Lazy};
+use crate::app::state::mode::CardsVisibility;
+
+/// The button that opens and closes the state view.
+#[component]
+pub fn CardsToggle() -> impl IntoView {
+    let (cards, mode) = (use_cards(), use_mode());
+    let is_open = move || mode.get().shows_cards();
+    view! {
+        <button
+            class="txt cards-toggle js"
+            data-id="state"
+            disabled=move || mode.get().cards == CardsVisibility::Unavailable
+            on:click=move |_| cards.choose(!untrack(is_open))
+        >
+            {move || if is_open() { "Hide the state" } else { "Show the state" }}
+        </button>
+    }
+}
+
+/// The place of the cards. It fetches them when the page is idle, so that the first press does not wait.
+#[component]
+pub fn CardsSlot() -> impl IntoView {
+    let (mode, is_idle) = (use_mode(), browser::when_idle());
+    let is_wanted = Memo::new(move |_| {
+        is_idle.get() || mode.get().shows_cards() || mode.get().is_in_playback()
+    });
+    view! { <section class="state-view" aria-label="State"><Lazy chunk=Chunk::Cards is_wanted /></section> }
+}
