@@ -57,9 +57,10 @@ try {
     const { metrics } = await devtools.send("Performance.getMetrics");
     return metrics.find(({ name }) => name === "ScriptDuration").value * 1_000;
   };
-  await page.goto(`http://127.0.0.1:${server.address().port}/locks/${QUERY}`);
-  await page.waitForSelector("#simulator:not(.waiting) .diagram canvas");
   for (const isDragging of [false, true]) {
+    // Playback opens the cards, and the drag's distances are meant for the full width.
+    await page.goto(`http://127.0.0.1:${server.address().port}/locks/${QUERY}`);
+    await page.waitForSelector("#simulator:not(.waiting) .diagram canvas");
     for (const rate of [1, 4]) {
       await devtools.send("Emulation.setCPUThrottlingRate", { rate });
       const rounds = [];
