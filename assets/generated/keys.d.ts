@@ -136,6 +136,8 @@ export interface Keys {
   "controls"?: string | number;
   /** Whether an embedded figure explains its headline with numbered steps and notes. */
   "explanation"?: boolean | "on" | "off";
+  /** Whether an embedded figure has the state view, and the button with which the reader pauses client A. */
+  "state"?: boolean | "on" | "off";
   /** A question that stops playback until it is answered: which value is stored, who holds the lock, or whether an update is lost. */
   "quiz"?: string | number;
   /** With `search`, the page searches for a fault that breaks the lock. The legacy value `lease` opens Check my lock with the run’s settings. */

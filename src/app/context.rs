@@ -8,6 +8,7 @@ use locksim_view::diagram::Placement;
 
 use super::controllers::navigator::Navigator;
 use super::controllers::next_step::NextStep;
+use super::controllers::pauser::Pauser;
 use super::controllers::playback::Playback;
 use super::controllers::resizer::Resizer;
 use super::controllers::tools::Tools;
@@ -31,13 +32,14 @@ pub fn provide(query_string: &str, placement: Placement) {
     let player = bridge.add(PlayerState::new());
     let drag = bridge.add(DragState::default());
     let quiz = bridge.add(QuizState::default());
-    let run = bridge.add(RunState::new(url));
+    let run = bridge.add(RunState::new(url, player));
     let cards = bridge.add(CardsState::default());
     let mode = bridge.add(Mode::derive(url, player, quiz, panels, cards));
     bridge.add(TimelineState::new(url, run, player, drag, quiz, panels, mode));
     bridge.add(Playback::from_context());
     bridge.add(Navigator::from_context());
     bridge.add(Resizer::from_context());
+    bridge.add(Pauser::from_context());
     bridge.add(NextStep::from_context());
     bridge.add(Tools::from_context());
     quiz.reset(url, run);
@@ -103,6 +105,10 @@ pub fn use_playback() -> Playback {
 }
 
 pub fn use_navigator() -> Navigator {
+    expect_context()
+}
+
+pub fn use_pauser() -> Pauser {
     expect_context()
 }
 

@@ -75,7 +75,7 @@ pub const KEY_GROUPS: [KeyGroup; 6] = [
     },
     KeyGroup {
         title: "Display",
-        keys: "map compare t client-view theme controls explanation present embed",
+        keys: "map compare t client-view theme controls explanation state present embed",
     },
     KeyGroup { title: "Questions and exercises", keys: "quiz ask exercise impossible" },
 ];

@@ -110,7 +110,7 @@ for (const name of (process.env.ENGINES ?? "firefox,webkit").split(",")) {
       await (await find(".play")).click();
       await (await find(".play")).sendKeys(Key.ARROW_RIGHT);
       await expectText(".cap", "Client A reads the file");
-      await (await find(".skip")).click();
+      await (await find(".next-btn:not(.primary)")).click();
       await expectText(".cap", "B’s write is lost.");
     });
 
@@ -125,11 +125,27 @@ for (const name of (process.env.ENGINES ?? "firefox,webkit").split(",")) {
       await expectText(".meter", "A holds the lock");
     });
 
+    test("the reader pauses and resumes A, and Back cancels another pause", async () => {
+      await open("?pause=9");
+      await (await find(".next-btn")).click();
+      await expectText(".cap", "Client A is paused");
+      await (await find(".next-btn")).click();
+      await expectText(".next-btn", "Skip to the end");
+      await (await find(".next-btn")).click();
+      await page.navigate().back();
+      await expectText(".next-btn", "Pause A yourself");
+      await (await find(".next-btn")).click();
+      await expectText(".next-btn", "Resume A");
+      await page.navigate().back();
+      await expectText(".cap", "B’s write is lost.");
+      assert.match(await page.getCurrentUrl(), /pause=9$/);
+    });
+
     test("the next button prevents the lost update", async () => {
       await open("?pause=9");
-      await expectText(".next-btn", "Protect B’s write");
-      await (await find(".next-btn")).click();
-      await (await find(".skip")).click();
+      await expectText(".alternative", "Protect B’s write");
+      await (await find(".alternative")).click();
+      await (await find(".next-btn:not(.primary)")).click();
       await expectText(".cap", "B’s write is safe.");
       await page.navigate().back();
       await expectText(".cap", "B’s write is lost.");
@@ -199,7 +215,7 @@ for (const name of (process.env.ENGINES ?? "firefox,webkit").split(",")) {
       await page.actions().sendKeys(Key.HOME).perform();
       await page.wait(() => page.executeScript(() => window.scrollY === 0), 5_000, "the page does not scroll back");
       // This diagram is tall, so its caption may be below the first screen.
-      await (await find(".skip")).sendKeys(Key.ENTER);
+      await (await find(".next-btn:not(.primary)")).sendKeys(Key.ENTER);
       await expectText(".cap", "A’s write is lost.");
     });
 

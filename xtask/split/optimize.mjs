@@ -18,6 +18,7 @@ for (const files = process.argv.slice(2); files.length; ) {
   module.optimize();
   // Instances of one generic function have similar code, which compresses better side by side.
   module.runPasses(["reorder-functions-by-name"]);
+  module.runPasses(["strip-producers", "strip-target-features"]);
   // Write and then rename, so that an interrupted build leaves no partial output.
   writeFileSync(`${output}.${process.pid}`, module.emitBinary());
   renameSync(`${output}.${process.pid}`, output);

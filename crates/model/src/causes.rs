@@ -16,6 +16,9 @@ use crate::time::{Duration, Interval, Time};
 pub struct Causes {
     /// The faults that took effect.
     pub faults: Vec<ObservedFault>,
+    /// When each fault started, in order of time. This includes those without an effect, such as a
+    /// pause of zero.
+    pub fault_starts: Vec<Time>,
     /// The messages that faults have lost, refused or delayed.
     pub failed_messages: Vec<FailedMessages>,
     /// The lease periods of holders and waiters.

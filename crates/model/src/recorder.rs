@@ -90,6 +90,7 @@ impl Observer for Recorder {
     }
 
     fn on_fault_start(&mut self, index: usize, at: Time) {
+        self.causes.fault_starts.push(at);
         self.starting =
             self.setup.faults.get(index).map(|&fault| StartedFault { fault, at, id: None });
     }

@@ -115,6 +115,8 @@ pub struct ViewOptions {
     pub controls: Controls,
     /// Whether an embedded figure explains its headline with steps and notes.
     pub explanation: bool,
+    /// Whether an embedded figure has the state view, and lets the reader pause client A.
+    pub state: bool,
     /// A question about the run. Playback stops at the question until the user answers it.
     pub quiz: Option<Quiz>,
     /// The analysis to open below the run, such as a fault search.
@@ -144,6 +146,7 @@ impl ViewOptions {
         ViewOptions {
             embed: false,
             explanation: true,
+            state: false,
             controls: Controls::default(),
             quiz: None,
             ..self
@@ -177,6 +180,7 @@ impl Default for Query {
             exercise: 0,
             impossible: false,
             explanation: true,
+            state: false,
         };
         Query { params: Params::default(), view }
     }

@@ -291,6 +291,8 @@ keys! {
         always_relevant, view.controls, Value::Controls, Value::controls;
     EXPLANATION "explanation": ValueKind::Switch, "Whether an embedded figure explains its headline with numbered steps and notes.",
         always_relevant, view.explanation, Value::Switch, Value::switch;
+    STATE "state": ValueKind::Switch, "Whether an embedded figure has the state view, and the button with which the reader pauses client A.",
+        always_relevant, view.state, Value::Switch, Value::switch;
     QUIZ "quiz": ValueKind::Quiz,
         "A question that stops playback until it is answered: which value is stored, who holds the lock, or whether an update is lost.",
         always_relevant, view.quiz, Value::Quiz, Value::quiz;

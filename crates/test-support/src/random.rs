@@ -290,10 +290,10 @@ fn small_value(key: &'static Key) -> BoxedStrategy<Value> {
     }
 }
 
-/// Returns the URL parameters to generate values for. `client-view` and `map` are excluded because
-/// they do not affect a run.
+/// Returns the URL parameters to generate values for. `client-view`, `map` and `state` are excluded
+/// because they do not affect a run.
 fn sampled_keys() -> impl Iterator<Item = &'static Key> {
-    KEYS.iter().copied().filter(|key| !["client-view", "map"].contains(&key.name))
+    KEYS.iter().copied().filter(|key| !["client-view", "map", "state"].contains(&key.name))
 }
 
 /// Generates short runs that vary every URL parameter, so new parameters are covered automatically.

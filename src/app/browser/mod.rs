@@ -68,6 +68,11 @@ pub fn undo(is_redo: bool) {
     }
 }
 
+/// Sets whether a return to the current history entry restores its scroll position.
+pub fn set_scroll_restoration(mode: web_sys::ScrollRestoration) {
+    let _ = window().history().and_then(|history| history.set_scroll_restoration(mode));
+}
+
 /// Captures the pointer for the event's current target, and focuses that element.
 pub fn capture_pointer(event: &web_sys::PointerEvent) {
     event.prevent_default();
@@ -155,6 +160,18 @@ pub fn when_idle() -> RwSignal<bool> {
         }
     });
     is_idle
+}
+
+/// Returns a signal that follows a media query. It is false during prerendering.
+pub fn matches_media(query: &str) -> RwSignal<bool> {
+    let matches = RwSignal::new(false);
+    if cfg!(not(feature = "ssr"))
+        && let Ok(Some(media)) = window().match_media(query)
+    {
+        matches.set(media.matches());
+        listen(&media.clone(), "change", move |_| matches.set(media.matches()));
+    }
+    matches
 }
 
 /// Returns whether an element starts below the viewport.

@@ -7,11 +7,12 @@ use locksim_view::diagram::Placement;
 use locksim_view::text::quiz::{answer_label, feedback};
 use locksim_view::text::{Verdict, intro_caption};
 
-use super::next_button::NextButton;
+use super::next_button::{AlternativeButton, NextButton};
 use super::reason::Reason;
 use crate::app::browser;
 use crate::app::context::{
-    use_mode, use_navigator, use_playback, use_player, use_quiz, use_run, use_timeline, use_url,
+    use_mode, use_navigator, use_pauser, use_playback, use_player, use_quiz, use_run, use_timeline,
+    use_url,
 };
 use crate::app::state::player::PlayerState;
 use crate::app::state::run::RunState;
@@ -19,6 +20,7 @@ use crate::app::state::timeline::TimelineState;
 
 const PLAY_ICON: &str = "M4 2l14 8-14 8z";
 const PAUSE_ICON: &str = "M4 2h4v16H4zM12 2h4v16h-4z";
+const CANCEL_ICON: &str = "M4 2l6 6 6-6 2 2-6 6 6 6-2 2-6-6-6 6-2-2 6-6-6-6z";
 const REPLAY_ICON: &str = "M10 3a7 7 0 1 0 7 7h-2.6A4.4 4.4 0 1 1 10 5.6V9l6-4.6L10 0z";
 
 /// The bar below the timeline. It shows the caption or verdict, the play and next buttons, and the
@@ -31,13 +33,51 @@ pub fn Caption(
     /// Whether the headline goes without the color and the icon of its tone.
     #[prop(optional)]
     is_neutral: Signal<bool>,
+    /// Whether the page has another prominent button than the main one.
+    #[prop(optional, into)]
+    is_quiet: Signal<bool>,
     /// Further buttons.
     #[prop(optional)]
     children: Option<Children>,
 ) -> impl IntoView {
     let (url, run, player) = (use_url(), use_run(), use_player());
     let (quiz, timeline, mode) = (use_quiz(), use_timeline(), use_mode());
-    let note = move || match (quiz.answered(), takeaway.get()) {
+    let note = use_note(takeaway);
+    let explanation = move || {
+        // A takeaway is about the outcome, so it waits for it.
+        let is_feedback = quiz.answered().is_some() && takeaway.read().is_none();
+        let is_shown = !mode.get().is_in_playback() || is_feedback;
+        if is_shown { note() } else { String::new() }
+    };
+    let explained = held_while_live(move || {
+        let has_other_text = mode.get().is_quiz() || takeaway.get().is_some();
+        (!run.is_pending() && !has_other_text)
+            .then(|| verdict(run, player))
+            .filter(|verdict| !verdict.steps.is_empty())
+    });
+    let reason = move || view! { <Reason verdict=explained /> };
+    let has_buttons_last = untrack(|| url.is_compact_figure());
+    view! {
+        <div class="strip" data-tone=move || caption_tone(run, timeline).filter(|_| !is_neutral.get())>
+            <PlayButton />
+            <div class="caption-text" aria-live="polite">
+                <p class="cap">{move || caption_text(run, player, timeline)}</p>
+                <p class="explanation">{explanation}</p>
+            </div>
+            {has_buttons_last.then(reason)}
+            <div class="actions"><Answers /><NextButton is_quiet /></div>
+            <AlternativeButton />
+            {(!has_buttons_last).then(reason)}
+            {children.map(|children| children())}
+        </div>
+    }
+}
+
+/// Returns a function that gives the smaller text below the headline.
+fn use_note(takeaway: Signal<Option<String>>) -> impl Fn() -> String + Copy + Send + Sync {
+    let (url, run, player) = (use_url(), use_run(), use_player());
+    let (quiz, mode) = (use_quiz(), use_mode());
+    move || match (quiz.answered(), takeaway.get()) {
         _ if run.is_pending() => String::new(),
         (Some((question, answer)), None) => feedback(&question.puzzle, answer),
         (Some(_), Some(takeaway)) => takeaway,
@@ -53,36 +93,33 @@ pub fn Caption(
             "To quiz someone else, send them a link to this page.".into()
         }
         _ => String::new(),
-    };
-    let explanation = move || {
-        let is_shown = !mode.get().is_in_playback() || quiz.answered().is_some();
-        if is_shown { note() } else { String::new() }
-    };
-    let at_rest = Memo::new(move |_| match quiz.open_question() {
+    }
+}
+
+/// The [`CaptionSpace`] of a figure that shows a run.
+#[component]
+pub fn RunCaptionSpace() -> impl IntoView {
+    let (run, player, quiz) = (use_run(), use_player(), use_quiz());
+    let (mode, note) = (use_mode(), use_note(Signal::default()));
+    let at_rest = held_while_live(move || match quiz.open_question() {
         Some(question) => CaptionText { headline: question.playhead.caption.clone(), note: note() },
         // The feedback has a row of its own.
         None if mode.get().is_quiz() => CaptionText::headline(title(run, player)),
         None => CaptionText { headline: title(run, player), note: note() },
     });
-    let explained = Memo::new(move |_| {
-        let has_other_text = mode.get().is_quiz() || takeaway.get().is_some();
-        (!run.is_pending() && !has_other_text)
-            .then(|| verdict(run, player))
-            .filter(|verdict| !verdict.steps.is_empty())
-    });
-    view! {
-        <div class="strip" data-tone=move || caption_tone(run, timeline).filter(|_| !is_neutral.get())>
-            <PlayButton />
-            <div class="caption-text" aria-live="polite">
-                <p class="cap">{move || caption_text(run, player, timeline)}</p>
-                <p class="explanation">{explanation}</p>
-            </div>
-            <CaptionSpace at_rest />
-            <Reason verdict=explained />
-            <div class="actions"><Answers /><NextButton /></div>
-            {children.map(|children| children())}
-        </div>
-    }
+    view! { <CaptionSpace at_rest /> }
+}
+
+/// Creates a memo that keeps its value during a live pause. Invisible text then keeps its space,
+/// and nothing about the stand-in gets into the page.
+fn held_while_live<T: Clone + PartialEq + Send + Sync + 'static>(
+    compute: impl Fn() -> T + Send + Sync + 'static,
+) -> Memo<T> {
+    let mode = use_mode();
+    Memo::new(move |previous: Option<&T>| {
+        let is_live = mode.get().is_live();
+        previous.filter(|_| is_live).cloned().unwrap_or_else(&compute)
+    })
 }
 
 /// The text beside the Play button.
@@ -109,9 +146,11 @@ pub fn CaptionSpace(
     at_rest: Signal<CaptionText>,
 ) -> impl IntoView {
     let run = use_run();
+    let captions =
+        held_while_live(move || run.scene().captions().cloned().collect::<Vec<String>>());
     let copies = move || {
-        let copy = |text: &String| view! { <p data-caption=text.clone()></p> };
-        run.scene().captions().map(copy).collect_view()
+        let copy = |text: String| view! { <p data-caption=text></p> };
+        captions.get().into_iter().map(copy).collect_view()
     };
     (use_url().place() == Placement::Embedded).then(|| view! {
         <div class="caption-space">
@@ -197,13 +236,16 @@ pub fn PrintedUrl() -> impl IntoView {
     view! { <p class="printed" hidden=move || href().is_empty() || is_spoiler()>"This run: " {href}</p> }
 }
 
-/// The button that plays, pauses or replays the run.
+/// The button that plays, pauses or replays the run, or cancels a live pause.
 #[component]
 pub fn PlayButton() -> impl IntoView {
     let (url, player, playback) = (use_url(), use_player(), use_playback());
+    let pauser = use_pauser();
     let state = move || {
         let progress = player.progress();
-        if progress.is_playing {
+        if progress.awaits_resume() {
+            ("Cancel", CANCEL_ICON)
+        } else if progress.is_playing {
             ("Pause", PAUSE_ICON)
         } else if progress.elapsed.is_none() && progress.has_played {
             ("Replay", REPLAY_ICON)
@@ -212,6 +254,9 @@ pub fn PlayButton() -> impl IntoView {
         }
     };
     let on_click = move |_| {
+        if player.progress_untracked().awaits_resume() {
+            return pauser.cancel();
+        }
         playback.toggle();
         // On a small screen, the timeline may be out of view when the user clicks this button.
         // Scroll only on the main page, because an embedded figure must not scroll its host page.

@@ -17,9 +17,10 @@ const STYLES: &str = include_str!("../../../style/components/cards.css");
 /// The state view, which is empty while it is closed or its run is being simulated.
 #[component]
 pub fn StateView() -> impl IntoView {
-    let (run, mode) = (use_run(), use_mode());
+    let (run, mode, timeline) = (use_run(), use_mode(), use_timeline());
     use_cards().mark_loaded();
-    let is_shown = Memo::new(move |_| mode.get().shows_cards() && !run.is_pending());
+    let is_shown =
+        Memo::new(move |_| mode.get().shows_cards() && (!run.is_pending() || timeline.is_live()));
     view! { <style>{STYLES}</style> {move || is_shown.get().then(Board)} }
 }
 
@@ -128,9 +129,13 @@ fn Storage(card: StorageCard) -> impl IntoView {
 #[component]
 fn FlyingCopies() -> impl IntoView {
     let (run, timeline, player) = (use_run(), use_timeline(), use_player());
+    let pace = Memo::new(move |_| player.progress().pace().cloned());
     let flights = Memo::new(move |_| {
-        let scene = run.scene();
-        Flights::new(&scene.run, scene.story(), &timeline.axis())
+        let (scene, axis, pace) = (run.scene(), timeline.axis(), pace.get());
+        Flights::new(&scene.run, &|at| match &pace {
+            Some(live) => live.ms_to_reach(at),
+            None => scene.story().ms_to_reach(at, &axis),
+        })
     });
     let copies = Memo::new(move |_| {
         let (progress, frame) = (player.progress(), timeline.frame());

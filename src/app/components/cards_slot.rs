@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 
 use crate::app::browser;
-use crate::app::context::{use_cards, use_mode};
+use crate::app::context::{use_cards, use_mode, use_timeline, use_url};
 use crate::app::lazy::views::{Chunk, Lazy};
 use crate::app::state::mode::CardsVisibility;
 
@@ -28,8 +28,11 @@ pub fn CardsToggle() -> impl IntoView {
 #[component]
 pub fn CardsSlot() -> impl IntoView {
     let (mode, is_idle) = (use_mode(), browser::when_idle());
+    let (url, timeline) = (use_url(), use_timeline());
     let is_wanted = Memo::new(move |_| {
-        is_idle.get() || mode.get().shows_cards() || mode.get().is_in_playback()
+        url.has_state_view()
+            && (is_idle.get() || mode.get().shows_cards() || mode.get().is_in_playback())
     });
-    view! { <section class="state-view" aria-label="State"><Lazy chunk=Chunk::Cards is_wanted /></section> }
+    let room = move || format!("--room: {}px", timeline.frame().diagram.height as i32);
+    view! { <section class="state-view" aria-label="State" style=room><Lazy chunk=Chunk::Cards is_wanted /></section> }
 }

@@ -3,13 +3,14 @@
 use leptos::prelude::*;
 use locksim_model::Duration;
 use locksim_params::presets::UserChoice;
-use locksim_params::{Key, Keyword, Notice, Params, Query, Value, ValueKind};
+use locksim_params::{Key, Keyword, Notice, Params, Query, Value, ValueKind, schema};
 use web_sys::{HtmlInputElement, KeyboardEvent};
 
 use crate::app::browser;
-use crate::app::context::{use_mode, use_navigator, use_url};
+use crate::app::context::{use_mode, use_navigator, use_pauser, use_player, use_url};
 use crate::app::controllers::navigator::Navigator;
-use crate::app::state::url::Change;
+use crate::app::state::player::PlayerState;
+use crate::app::state::url::{Change, UrlState};
 
 /// The amount by which an arrow key changes a duration in seconds.
 const ARROW_STEP: Duration = Duration::from_millis(500);
@@ -33,6 +34,42 @@ pub fn Switch(
     }
 }
 
+/// The value that a field shows for a setting. That of `pause` counts up during a live pause.
+#[derive(Clone, Copy)]
+pub struct ShownValue {
+    key: &'static Key,
+    url: UrlState,
+    player: PlayerState,
+    is_counting: Memo<bool>,
+}
+
+impl ShownValue {
+    /// Follows a setting of the run in the Leptos context.
+    pub fn of(key: &'static Key) -> ShownValue {
+        let mode = use_mode();
+        let is_counting =
+            Memo::new(move |_| key.name == schema::name::PAUSE && mode.get().is_live());
+        ShownValue { key, url: use_url(), player: use_player(), is_counting }
+    }
+
+    fn count(self) -> Option<Duration> {
+        let progress = self.is_counting.get().then(|| self.player.progress())?;
+        Some(progress.pace()?.pause_at(progress.elapsed?))
+    }
+
+    pub fn value(self) -> Value {
+        self.count().map_or_else(|| (self.key.get)(&self.url.query()), Value::Duration)
+    }
+
+    /// Returns the value without a separate unit.
+    pub fn text(self) -> String {
+        let text = self.key.kind.display_text(self.value());
+        // Otherwise, the sentence would twitch at each whole second.
+        let needs_tenths = self.count().is_some() && text.bytes().all(|byte| byte.is_ascii_digit());
+        if needs_tenths { text + ".0" } else { text }
+    }
+}
+
 /// An edit of a [`NumberField`] that the user has not confirmed yet.
 #[derive(Clone, Copy)]
 struct Draft {
@@ -52,13 +89,13 @@ pub fn NumberField(
     label: Option<&'static str>,
 ) -> impl IntoView {
     let (url, navigator, mode) = (use_url(), use_navigator(), use_mode());
-    let value = move || (key.get)(&url.query());
-    let text = move || key.kind.display_text(value());
+    let shown = ShownValue::of(key);
+    let (value, text) = (move || shown.value(), move || shown.text());
     let (draft, error) = (RwSignal::new(None::<Draft>), RwSignal::new(None));
     let (input, own_params) = (NodeRef::<leptos::html::Input>::new(), StoredValue::new(None));
     // Only a change from elsewhere, such as a drag, may replace what the user has typed.
     Effect::new(move || {
-        if Some(url.query().params) != own_params.get_value() {
+        if shown.is_counting.get() || Some(url.query().params) != own_params.get_value() {
             own_params.set_value(None);
             draft.set(None);
             error.set(None);
@@ -88,7 +125,7 @@ pub fn NumberField(
         if let Err(message) = parse_input(&before, key, &input.value()) {
             navigator.edit(change, |params| *params = before);
             own_params.set_value(Some(url.query().params));
-            error.set(Some(format!("{message} Using {}.", text())));
+            error.set(Some(format!("{message} Using {}.", key.kind.text_with_unit(value()))));
         }
         url.end_adjustment();
         input.set_value(&text());
@@ -102,6 +139,13 @@ pub fn NumberField(
         };
         event.prevent_default();
         set_key(navigator, change, key, &next.to_string());
+    };
+    let pauser = use_pauser();
+    // Nobody can edit a number while it counts.
+    let on_focus = move |_| {
+        if shown.is_counting.get_untracked() {
+            pauser.cancel();
+        }
     };
     let unit = move || match draft.get() {
         Some(Draft { has_unit: true, .. }) => "",
@@ -125,6 +169,7 @@ pub fn NumberField(
             on:input:target=move |event| on_input(event.target().value())
             on:change:target=move |event| confirm(event.target())
             on:click:target=move |event| browser::select_input_text(&event.target())
+            on:focus=on_focus
             on:keydown=on_key
         />
         {unit}

@@ -17,14 +17,18 @@ use crate::app::context::{use_drag, use_mode, use_playback, use_player, use_run,
 pub fn Log() -> impl IntoView {
     let (run, timeline) = (use_run(), use_timeline());
     let (drag, mode) = (use_drag(), use_mode());
-    // Rebuilding the list for every position of a handle would cost frames.
+    // Rebuilding the list for every position of a handle would cost frames. In a live pause, the
+    // invisible list keeps the height of the page.
     let scene = Memo::new_with_compare(
         move |previous: Option<&Arc<Scene>>| {
-            previous.filter(|_| drag.is_pointer_down()).cloned().unwrap_or_else(|| run.scene())
+            previous
+                .filter(|_| drag.is_pointer_down() || mode.get().is_live())
+                .cloned()
+                .unwrap_or_else(|| run.scene())
         },
         |one, other| one.map(Arc::as_ptr) != other.map(Arc::as_ptr),
     );
-    let now = Memo::new(move |_| timeline.now());
+    let now = Memo::new(move |_| timeline.now().filter(|_| !mode.get().is_live()));
     let state = move || match now.get() {
         Some(now) if !run.scene().run.is_client_view => {
             format!(

@@ -1,50 +1,72 @@
-//! The next button, which skips to the end during playback and otherwise goes to the next step.
+//! The main button below the timeline, and the link to its alternative.
 
 use leptos::prelude::*;
-use locksim_check::next_step::ButtonLabel;
-use locksim_view::diagram::Placement;
+use locksim_check::next_step::{Action, ButtonLabel};
 
 use crate::app::browser;
 use crate::app::context::{use_mode, use_next_step, use_run, use_url};
+use crate::app::state::run::RunState;
 
-/// The next button. It also serves as the skip button, so that the focus is not lost when playback
-/// ends. A figure has a skip button of its own, and keeps the space of this one during playback.
+/// The main button. One element pauses, resumes, skips and leads on, so that it keeps the focus.
 #[component]
-pub fn NextButton() -> impl IntoView {
+pub fn NextButton(
+    /// Whether another button of the page is the prominent one.
+    is_quiet: Signal<bool>,
+) -> impl IntoView {
     let (url, run) = (use_url(), use_run());
     let (next_step, mode) = (use_next_step(), use_mode());
     run.enable_follow_ups(url.offers("next"));
-    let is_figure = url.place() == Placement::Embedded;
-    let is_skip = move || mode.get().is_in_playback() && !is_figure;
-    let label = Memo::new(move |_| match run.follow_ups().recent() {
-        _ if is_skip() => Some(ButtonLabel::new("Skip to the end", "")),
-        _ if mode.get().is_asking() => None,
-        _ if mode.get().is_client_view() => Some(ButtonLabel::new("Show what really happened", "")),
-        _ if !url.offers("next") => None,
-        Some(follow_up) => {
-            next_step.allows(&follow_up.reply.action).then(|| follow_up.reply.button.clone())
-        }
-        None if run.follow_ups().has_failed() => {
-            Some(ButtonLabel::new("What next?", "click to retry"))
-        }
-        None => Some(ButtonLabel::new("What next?", "computing …")),
-    });
+    let action = move || next_step.offer().main;
+    let label = label(run, action);
+    let is_reserved = move || url.is_compact_figure() && mode.get().is_in_playback();
     Effect::new(move || next_step.replay_deferred());
     Effect::new(move || {
-        let is_hidden = label.read().is_none() || is_figure && mode.get().is_in_playback();
-        if is_hidden && browser::find("[data-id=next]:focus").is_some() {
+        if (action().is_none() || is_reserved()) && browser::find("[data-id=next]:focus").is_some()
+        {
             browser::focus("#simulator .play");
         }
     });
+    let class = move || match action() {
+        _ if is_reserved() => "btn primary next-btn reserved",
+        Some(action) if action.is_prominent() && !is_quiet.get() => "btn primary next-btn",
+        Some(_) | None => "btn next-btn",
+    };
     view! {
-        <button
-            data-id="next"
-            class=move || if is_skip() { "txt skip" } else { "btn primary next-btn" }
-            hidden=move || label.read().is_none()
-            on:click=move |_| next_step.advance()
-        >
-            <span>{move || label.get().map(|label| label.title)}</span>
-            <small>{move || label.get().map(|label| label.subtitle)}</small>
+        <button data-id="next" class=class hidden=move || action().is_none() on:click=move |_| next_step.perform(untrack(action))>
+            <span>{move || label.get().title}</span>
+            <small>{move || label.get().subtitle}</small>
         </button>
     }
+}
+
+/// The link to the action that the main button does not have. The main button then takes over.
+#[component]
+pub fn AlternativeButton() -> impl IntoView {
+    let next_step = use_next_step();
+    let action = move || next_step.offer().alternative;
+    let label = label(use_run(), action);
+    let on_click = move |_| {
+        next_step.perform(untrack(action));
+        browser::focus("[data-id=next]");
+    };
+    view! {
+        <button data-id="alternative" class="txt alternative" hidden=move || action().is_none() on:click=on_click>
+            {move || label.get().title}
+        </button>
+    }
+}
+
+fn label(
+    run: RunState,
+    action: impl Fn() -> Option<Action> + Send + Sync + 'static,
+) -> Memo<ButtonLabel> {
+    Memo::new(move |_| action().map(|action| label_of(action, run)).unwrap_or_default())
+}
+
+fn label_of(action: Action, run: RunState) -> ButtonLabel {
+    action.label().unwrap_or_else(|| match run.follow_ups().recent() {
+        Some(follow_up) => follow_up.reply.button.clone(),
+        None if run.follow_ups().has_failed() => ButtonLabel::new("What next?", "click to retry"),
+        None => ButtonLabel::new("What next?", "computing …"),
+    })
 }

@@ -4,9 +4,10 @@ use leptos::prelude::*;
 use locksim_view::diagram::Placement;
 use locksim_view::text::library::validation_error;
 
+use super::cards_slot::{CardsSlot, CardsToggle};
 use super::shortcuts;
 use super::timeline::Timeline;
-use crate::app::context::{use_drag, use_mode, use_navigator, use_url};
+use crate::app::context::{use_drag, use_mode, use_navigator, use_player, use_url};
 use crate::app::{browser, context};
 
 /// Creates the page's state from a query string, and sets up history navigation and the
@@ -28,26 +29,35 @@ pub fn init_page(query_string: &str, placement: Placement) {
 pub fn RunView(
     /// The controls above the timeline.
     controls: AnyView,
-    /// The state view, which shares the timeline's place.
-    #[prop(optional)]
-    cards: Option<AnyView>,
     /// The caption below the timeline.
     children: Children,
 ) -> impl IntoView {
     shortcuts::listen();
-    view! { <div class="run"><SteadyHeight>{controls}</SteadyHeight><Player cards children /></div> }
+    let url = use_url();
+    let class = move || {
+        if url.allows_live_pause() {
+            "run has-cards has-pause"
+        } else if url.has_state_view() {
+            "run has-cards"
+        } else {
+            "run"
+        }
+    };
+    view! { <div class=class><SteadyHeight>{controls}<CardsToggle /></SteadyHeight><Player children /></div> }
 }
 
-/// Content above the timeline. It keeps its height while the user holds a handle, so that a longer
-/// text does not move the timeline away from the pointer.
+/// Content above the timeline. It keeps its height while the user holds a handle or pauses A, so
+/// that a longer text moves nothing away from the pointer.
 #[component]
 fn SteadyHeight(children: Children) -> impl IntoView {
     let (drag, element) = (use_drag(), NodeRef::<leptos::html::Div>::new());
+    let player = use_player();
+    let is_held = Memo::new(move |_| drag.is_pointer_down() || player.progress().horizon.is_some());
     let style = move || {
-        let element = drag.is_pointer_down().then(|| element.get_untracked()).flatten()?;
+        let element = is_held.get().then(|| element.get_untracked()).flatten()?;
         // Sixty-fourths are the browser's own unit, and formatting a float would add to the download.
         let height = (element.get_bounding_client_rect().height() * 64.0) as i32;
-        Some(format!("height: calc({height}px / 64); overflow: clip"))
+        Some(format!("height: calc({height}px / 64); overflow: clip; overflow-clip-margin: 8px"))
     };
     view! { <div class="steady" node_ref=element style=style>{children()}</div> }
 }
@@ -55,7 +65,7 @@ fn SteadyHeight(children: Children) -> impl IntoView {
 /// The timeline and its caption. They stick to the top of the page together, so that neither covers
 /// the other.
 #[component]
-fn Player(cards: Option<AnyView>, children: Children) -> impl IntoView {
+fn Player(children: Children) -> impl IntoView {
     let (element, height) = (NodeRef::<leptos::html::Div>::new(), RwSignal::new(0));
     Effect::new(move || {
         if let Some(element) = element.get() {
@@ -65,7 +75,7 @@ fn Player(cards: Option<AnyView>, children: Children) -> impl IntoView {
     });
     view! {
         <div class="player" node_ref=element style=move || format!("--player-height: {}", height.get())>
-            <div class="views">{cards}<Timeline /></div>
+            <div class="views"><CardsSlot /><Timeline /></div>
             {children()}
         </div>
     }

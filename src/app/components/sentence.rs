@@ -1,41 +1,43 @@
 //! The editable sentence above the timeline, in which each bold word is a control.
 
-use leptos::either::{Either, EitherOf3};
+use leptos::either::Either;
 use leptos::prelude::*;
 use locksim_model::{ServiceKind, StorageCheckKind, WorkloadKind};
 use locksim_params::presets::UserChoice;
 use locksim_params::{Key, Keyword, Resolved, Scenario, schema};
 use locksim_view::diagram::Placement;
-use locksim_view::embed::{has_full_sentence, other_settings};
+use locksim_view::embed::other_settings;
 use locksim_view::text::{
     SWITCH_STATES, describe_non_defaults, describe_storage_check, duration_preposition,
     duration_suffix, fencing_note, granted_lease_suffix, scenario_option_label, scenario_suffix,
     service_name, short_scenario_suffix, workload_clause, workload_name,
 };
 
-use super::field::{NumberField, Switch, set_key};
+use super::field::{NumberField, ShownValue, Switch, set_key};
 use crate::app::context::{use_mode, use_navigator, use_run, use_url};
 use crate::app::state::url::Change;
 
-/// The sentence that describes the run. An embedded figure uses [`ShortSentence`], unless its
-/// author lets users change the service, scenario or storage check.
+/// The sentence that describes the run. The client view has it as plain text.
 #[component]
-pub fn Sentence() -> impl IntoView {
-    let (url, run, mode) = (use_url(), use_run(), use_mode());
-    let is_full =
-        url.place() == Placement::Page || has_full_sentence(url.query_untracked().view.controls);
-    // Any other change of the mode must not recreate a field that the user is typing in.
-    let is_client_view = Memo::new(move |_| mode.get().is_client_view());
-    move || match is_client_view.get() {
-        true => EitherOf3::A(view! { <p class="sentence">{move || run.sentence()}</p> }),
-        false if is_full => EitherOf3::B(view! {
-            <div class="settings">
-                <FullSentence />
-                {url.offers(schema::STORAGE.name).then(|| view! { <FencingSwitch /> })}
-            </div>
-        }),
-        false => EitherOf3::C(view! { <ShortSentence /> }),
+pub fn Sentence(
+    /// The version with controls: [`Settings`] or [`ShortSentence`].
+    children: ChildrenFn,
+) -> impl IntoView {
+    let (url, run) = (use_url(), use_run());
+    move || {
+        if url.is_client_view() {
+            view! { <p class="sentence">{move || run.sentence()}</p> }.into_any()
+        } else {
+            untrack(|| children())
+        }
     }
+}
+
+/// The full sentence, and the Fencing switch if it is offered.
+#[component]
+pub fn Settings() -> impl IntoView {
+    let has_switch = use_url().offers(schema::STORAGE.name);
+    view! { <div class="settings"><FullSentence />{has_switch.then(FencingSwitch)}</div> }
 }
 
 /// The switch for fencing tokens, which replace any other storage check.
@@ -79,7 +81,7 @@ fn OtherSettings() -> impl IntoView {
 
 /// The short version of the sentence, in which only the lease and pause durations are editable.
 #[component]
-fn ShortSentence() -> impl IntoView {
+pub fn ShortSentence() -> impl IntoView {
     let url = use_url();
     let has_duration = move || (schema::PAUSE.is_relevant)(&url.query().params);
     let suffix = move || {
@@ -226,11 +228,11 @@ fn InlineSelect(
 #[component]
 fn DurationInput(key: &'static Key, label: &'static str) -> impl IntoView {
     let url = use_url();
-    let value = move || (key.get)(&url.query());
     if url.offers(key.name) {
         return Either::Left(view! { <NumberField key label /> });
     }
+    let shown = ShownValue::of(key);
     Either::Right(
-        view! { <b>{move || key.kind.display_text(value())}</b> {move || key.kind.unit_suffix(value())} },
+        view! { <b>{move || shown.text()}</b> {move || key.kind.unit_suffix(shown.value())} },
     )
 }

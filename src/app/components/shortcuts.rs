@@ -1,11 +1,11 @@
 //! Global keyboard shortcuts: Space plays and pauses, the arrow keys step through the keyframes,
-//! Escape closes a panel, and Ctrl+Z undoes the last edit.
+//! Escape cancels a live pause or closes a tool, and Ctrl+Z undoes the last edit.
 
 use leptos::prelude::*;
 use locksim_view::diagram::Placement;
 
 use crate::app::browser;
-use crate::app::context::{use_mode, use_panels, use_playback, use_tools, use_url};
+use crate::app::context::{use_mode, use_panels, use_pauser, use_playback, use_tools, use_url};
 
 /// A CSS selector for the elements that handle keyboard input themselves.
 pub const CONTROLS: &str =
@@ -23,7 +23,7 @@ pub fn listen() {
 fn key_handler() -> impl Fn(web_sys::KeyboardEvent) + Copy {
     let (url, playback) = (use_url(), use_playback());
     let (tools, mode) = (use_tools(), use_mode());
-    let panels = use_panels();
+    let (panels, pauser) = (use_panels(), use_pauser());
     move |event| {
         let matches = |selector| browser::is_within(&event, selector);
         let (is_in_control, is_in_player) =
@@ -35,6 +35,7 @@ fn key_handler() -> impl Fn(web_sys::KeyboardEvent) + Copy {
             // Slides, dialogs and menus have their own keys.
             _ if mode.get().is_presenting() || panels.is_sharing() => return,
             "escape" if browser::find(":popover-open").is_some() => return,
+            "escape" if mode.get().is_live() => pauser.cancel(),
             "escape" if untrack(|| tools.close_topmost()) => {}
             "z" if url.place() != Placement::Page || mode.get().is_asking() => return,
             // Text fields have their own undo.
@@ -42,6 +43,8 @@ fn key_handler() -> impl Fn(web_sys::KeyboardEvent) + Copy {
                 browser::undo(event.shift_key())
             }
             _ if has_ctrl || event.alt_key() => return,
+            // Safari does not focus the button that has started the pause.
+            " " if !is_in_control && mode.get().is_live() => pauser.resume(),
             " " if !is_in_control || matches(".scrubber") => playback.toggle(),
             // There is no next keyframe. Ignore the key press, so that a slide deck that embeds
             // this figure can go to its next slide.

@@ -5,13 +5,14 @@ use locksim_params::{Keyword, ThemeChoice};
 use wasm_bindgen::JsCast as _;
 
 use crate::app::browser;
-use crate::app::context::use_url;
+use crate::app::context::{use_player, use_url};
+use crate::app::state::player::PlayerState;
 use crate::app::state::url::UrlState;
 
 /// Binds the theme selector, and makes the Embed link carry the current run.
 pub fn init() {
-    let url = use_url();
-    Effect::new(move || bind_theme_select(url));
+    let (url, player) = (use_url(), use_player());
+    Effect::new(move || bind_theme_select(url, player));
     Effect::new(move || {
         let href = ["embedding.html?", &url.query().print()].concat();
         if let Some(link) = browser::find(".top a[href^='embedding.html']") {
@@ -21,7 +22,7 @@ pub fn init() {
 }
 
 /// Keeps the theme selector in sync with the query.
-fn bind_theme_select(url: UrlState) {
+fn bind_theme_select(url: UrlState, player: PlayerState) {
     let select = document().get_element_by_id("theme").and_then(|element| element.dyn_into().ok());
     let Some(select): Option<web_sys::HtmlSelectElement> = select else {
         return;
@@ -34,6 +35,7 @@ fn bind_theme_select(url: UrlState) {
     let chosen = select.clone();
     browser::listen(&select, "change", move |_| {
         let theme = ThemeChoice::from_keyword(&chosen.value()).unwrap_or(ThemeChoice::Auto);
+        player.cancel_live_pause();
         url.update_view(|view| view.theme = theme);
     });
 }

@@ -6,7 +6,7 @@ use web_sys::KeyboardEvent;
 
 use super::shortcuts::CONTROLS;
 use crate::app::browser;
-use crate::app::context::use_url;
+use crate::app::context::{use_mode, use_pauser, use_player, use_url};
 
 /// The button that enters full screen and presentation mode.
 #[component]
@@ -39,7 +39,12 @@ pub fn SlideControls(
     #[prop(into)] back: Callback<()>,
 ) -> impl IntoView {
     let url = use_url();
+    let (mode, pauser) = (use_mode(), use_pauser());
+    let player = use_player();
+    let forward =
+        move || if mode.get_untracked().is_live() { pauser.resume() } else { forward.run(()) };
     let leave = move || {
+        player.cancel_live_pause();
         url.update_view(|view| view.present = false);
         request_animation_frame(|| browser::focus("[data-id=Tools], .lesson [data-id=present]"));
         if document().fullscreen_element().is_some() {
@@ -58,12 +63,13 @@ pub fn SlideControls(
         let needs_arrows = is_in("input:not([role=switch]), select, [role=slider]");
         match event.key().as_str() {
             _ if event.ctrl_key() || event.meta_key() || event.alt_key() => return,
+            "Escape" if mode.get().is_live() => pauser.cancel(),
             "Escape" => leave(),
-            "PageDown" => forward.run(()),
+            "PageDown" => forward(),
             "PageUp" => back.run(()),
-            "ArrowRight" | "ArrowDown" if !needs_arrows => forward.run(()),
+            "ArrowRight" | "ArrowDown" if !needs_arrows => forward(),
             "ArrowLeft" | "ArrowUp" if !needs_arrows => back.run(()),
-            " " if !is_in(CONTROLS) || is_in(".play, [aria-disabled]") => forward.run(()),
+            " " if !is_in(CONTROLS) || is_in(".play, [aria-disabled]") => forward(),
             _ => return,
         }
         event.prevent_default();
@@ -72,7 +78,7 @@ pub fn SlideControls(
     view! {
         <nav class="slides" aria-label="Slides">
             <button class="icon-btn" aria-label="Previous slide" title="Left arrow, PageUp" on:click=move |_| back.run(())>"←"</button>
-            <button class="icon-btn" data-id="next-slide" aria-label="Next slide" title="Right arrow, PageDown, Space" on:click=move |_| forward.run(())>"→"</button>
+            <button class="icon-btn" data-id="next-slide" aria-label="Next slide" title="Right arrow, PageDown, Space" on:click=move |_| forward()>"→"</button>
             <button class="icon-btn" aria-label="Stop presenting" title="Escape" on:click=move |_| leave()>"×"</button>
         </nav>
     }

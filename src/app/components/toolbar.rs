@@ -90,7 +90,7 @@ pub fn FigureToolbar() -> impl IntoView {
         <div class="toolbar">
             <button class="txt" data-id="Steps" hidden=!has_steps aria-expanded=move || shows_log.get().to_string() on:click=move |_| shows_log.update(|shows| *shows = !*shows)>"Step log"</button>
             {has_tools.then(|| view! { <Chip tool=Tool::ClientView /> })}
-            <span class="tools" hidden=move || mode.get().hides_outcome()>
+            <span class="tools" hidden=move || mode.get().is_guessing()>
                 {buttons.collect_view()}
                 {has_tools.then(|| view! { <ShareDialog /> })}
             </span>

@@ -3,6 +3,7 @@
 
 pub mod navigator;
 pub mod next_step;
+pub mod pauser;
 pub mod playback;
 pub mod resizer;
 pub mod tools;

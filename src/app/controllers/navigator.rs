@@ -59,9 +59,24 @@ impl Navigator {
         Effect::new(move || browser::set_theme(self.url.query().view.theme));
         Effect::new(move || self.url.sync_history(true));
         Effect::new(move || {
+            // A live pause that has changed nothing leaves no entry behind.
+            if self.player.progress().live.is_none() && self.url.take_reservation() {
+                browser::undo(false);
+            }
+        });
+        Effect::new(move || {
             let listener = window_event_listener(leptos::ev::popstate, move |_| {
-                self.load(&browser::query_string());
-                self.url.sync_history(false);
+                let address = browser::query_string();
+                // Leaving a reserved entry must not undo what the user has done instead.
+                let is_shown = *Query::parse(&address).0 == *self.url.query_untracked();
+                if self.url.take_reservation() || !is_shown {
+                    self.load(&address);
+                }
+                // Nor is that entry anything to redo.
+                self.url.sync_history(is_shown);
+                request_animation_frame(|| {
+                    browser::set_scroll_restoration(web_sys::ScrollRestoration::Auto)
+                });
             });
             on_cleanup(move || listener.remove());
         });
@@ -165,7 +180,7 @@ impl Navigator {
     }
 
     /// Records the user's answer and plays the rest of the run. The lesson shows the whole run
-    /// instead, because its text is about the outcome.
+    /// instead, because its text is about the outcome, unless the step has the state view.
     pub fn answer_quiz(self, answer: Answer) {
         self.quiz.answer(answer);
         let mut query = *self.url.query_untracked();
@@ -173,6 +188,8 @@ impl Navigator {
         self.url.replace(query);
         if self.url.place() != Placement::Lesson {
             self.playback.play(Story::decisive_keyframe_ms);
+        } else if query.view.state {
+            self.playback.play(Story::before_expiry_ms);
         }
     }
 }

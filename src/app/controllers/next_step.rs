@@ -1,16 +1,18 @@
-//! Handles clicks on the next button, which skips to the end of playback, leaves the client view,
-//! or opens a suggested follow-up run.
+//! Decides what the main button and its alternative do, and carries that out.
 
 use leptos::prelude::*;
-use locksim_check::next_step::FollowUpAction;
+use locksim_check::next_step::{Action, FollowUpAction, Offer, Stage};
 use locksim_params::{Params, Query, schema};
+use locksim_view::diagram::live::{can_pause, has_pause};
 use locksim_view::diagram::{Placement, Story};
 
 use super::navigator::Navigator;
+use super::pauser::Pauser;
 use super::playback::Playback;
 use super::resizer::Resizer;
+use crate::app::state::mode::Mode;
 use crate::app::state::panels::{Panel, PanelState};
-use crate::app::state::player::PlayerState;
+use crate::app::state::player::{LivePhase, PlayerState};
 use crate::app::state::run::RunState;
 use crate::app::state::url::{Change, UrlState};
 
@@ -18,7 +20,7 @@ use crate::app::state::url::{Change, UrlState};
 /// something else, so a deferred click is discarded.
 type Activity = (u32, Option<Panel>);
 
-/// The controller behind the next button.
+/// The controller behind the main button and its alternative.
 #[derive(Clone, Copy)]
 pub struct NextStep {
     url: UrlState,
@@ -28,6 +30,8 @@ pub struct NextStep {
     playback: Playback,
     navigator: Navigator,
     resizer: Resizer,
+    pauser: Pauser,
+    mode: Memo<Mode>,
     /// The activity at the time of a click that is waiting for the worker.
     deferred: StoredValue<Option<Activity>>,
 }
@@ -43,20 +47,76 @@ impl NextStep {
             playback: expect_context(),
             navigator: expect_context(),
             resizer: expect_context(),
+            pauser: expect_context(),
+            mode: expect_context(),
             deferred: StoredValue::new(None),
         }
     }
 
+    /// Returns the actions of the main button and its alternative.
+    pub fn offer(self) -> Offer {
+        Offer::at(self.stage(), |action| self.is_available(action))
+    }
+
+    fn stage(self) -> Stage {
+        let (mode, progress) = (self.mode.get(), self.player.progress());
+        match progress.live {
+            Some(LivePhase::Paused(_)) if !progress.is_playing => Stage::ClockStopped,
+            Some(LivePhase::Preparing | LivePhase::Paused(_)) => Stage::ClockRunning,
+            Some(LivePhase::Resuming(_)) => Stage::Playback,
+            None if mode.is_in_playback() && !self.url.is_compact_figure() => Stage::Playback,
+            None if mode.is_asking() => Stage::Question,
+            None if mode.is_client_view() => Stage::ClientView,
+            None if progress.is_resumed_early => Stage::ResumedEarly,
+            None if progress.has_played || progress.verdict_override.is_some() => Stage::Played,
+            None => Stage::Unplayed,
+        }
+    }
+
+    fn is_available(self, action: Action) -> bool {
+        match action {
+            Action::Pause | Action::PauseLonger => {
+                let (mode, scene) = (self.mode.get(), self.run.scene());
+                // These show how the run ends.
+                let has_tool = mode.shows_map
+                    || mode.is_quiz()
+                    || mode.panel == Some(Panel::Faults)
+                    || scene.compared.is_some();
+                self.url.allows_live_pause()
+                    && !has_tool
+                    && has_pause(&self.url.run())
+                    && (self.run.is_pending() || can_pause(&scene.run))
+            }
+            Action::FollowUp => {
+                let follow_up = self.run.follow_ups().recent();
+                self.url.offers("next")
+                    && follow_up.is_none_or(|follow_up| self.allows(&follow_up.reply.action))
+            }
+            Action::ResumeEarly | Action::Resume | Action::Skip | Action::Reveal => true,
+        }
+    }
+
+    /// Carries out the action of a button, if it has one.
+    pub fn perform(self, action: Option<Action>) {
+        match action {
+            Some(Action::Pause | Action::PauseLonger) => {
+                self.pauser.pause();
+                self.playback.reveal();
+            }
+            Some(Action::ResumeEarly | Action::Resume) => self.pauser.resume(),
+            Some(Action::Skip) => self.player.show_whole_run(),
+            Some(Action::Reveal) => {
+                self.navigator.edit_view(|view| view.client_view = false);
+                self.playback.play(Story::first_fault_ms);
+                self.playback.reveal();
+            }
+            Some(Action::FollowUp) => self.follow_up(),
+            None => {}
+        }
+    }
+
     /// Goes to the next step, waiting for the worker to compute it if necessary.
-    pub fn advance(self) {
-        if self.player.progress_untracked().elapsed.is_some() {
-            return self.player.show_whole_run();
-        }
-        if untrack(|| self.url.is_client_view()) {
-            self.navigator.edit_view(|view| view.client_view = false);
-            self.playback.play(Story::first_fault_ms);
-            return self.playback.reveal();
-        }
+    fn follow_up(self) {
         let Some(follow_up) = untrack(|| self.run.follow_ups().current()) else {
             self.deferred.set_value(Some(self.activity()));
             return self.run.follow_ups().send();
@@ -74,7 +134,7 @@ impl NextStep {
 
     /// Returns whether the button may offer `action`. A figure keeps the settings that its author
     /// has locked, and starts over with Reset instead of with the default run.
-    pub fn allows(self, action: &FollowUpAction) -> bool {
+    fn allows(self, action: &FollowUpAction) -> bool {
         match action {
             FollowUpAction::ExtendFault => {
                 !self.url.query().view.controls.is_locked(schema::PAUSE.name)
@@ -89,7 +149,7 @@ impl NextStep {
         if self.run.follow_ups().current().is_some()
             && self.deferred.try_update_value(Option::take).flatten() == Some(self.activity())
         {
-            untrack(|| self.advance());
+            untrack(|| self.follow_up());
         }
     }
 
@@ -97,12 +157,21 @@ impl NextStep {
         (self.player.generation(), untrack(|| self.panels.current()))
     }
 
-    /// Plays the run of `params` from the first point where it differs from the current run.
+    /// Plays the run of `params` from the first point where it differs from the current run. If only
+    /// storage treats the same pause differently, that is where the lease expires.
     fn play(self, params: Params) {
         let before = self.run.scene_untracked();
+        let Params { storage, fence_reads, .. } = params;
+        let is_same_pause = can_pause(&before.run)
+            && params.resolve()
+                == Params { storage, fence_reads, ..*before.run.params() }.resolve();
         self.navigator.edit(Change::Step, |current| *current = params);
         self.playback.play(move |story| {
-            story.keyframes[story.first_new_keyframe(before.story())].start_ms()
+            if is_same_pause {
+                story.before_expiry_ms()
+            } else {
+                story.keyframes[story.first_new_keyframe(before.story())].start_ms()
+            }
         });
         self.playback.reveal();
     }

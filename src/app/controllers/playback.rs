@@ -37,9 +37,16 @@ impl Playback {
         }
     }
 
+    /// Runs a command once the scene is ready. It is about the run in the URL, so it cancels a live
+    /// pause.
+    fn when_ready(self, command: impl FnOnce() + 'static) {
+        self.player.cancel_live_pause();
+        self.run.when_ready(command);
+    }
+
     /// Pauses, or plays from the current position.
     pub fn toggle(self) {
-        self.run.when_ready(move || {
+        self.when_ready(move || {
             let progress = self.player.progress_untracked();
             if progress.is_playing {
                 self.player.pause();
@@ -52,7 +59,7 @@ impl Playback {
     /// Starts playback at the position that `from` returns. Playback stops at the end of the run or
     /// at an unanswered quiz question.
     pub fn play(self, from: impl FnOnce(&Story) -> f64 + 'static) {
-        self.run.when_ready(move || {
+        self.when_ready(move || {
             self.drag.release();
             self.cards.open_for_playback();
             let scene = self.run.scene_untracked();
@@ -67,7 +74,8 @@ impl Playback {
         if self.run.scene_untracked().placement == Placement::Page {
             request_animation_frame(|| {
                 // If not all of these fit, the later ones win.
-                for part in ["#simulator .strip", "#simulator .diagram", "#simulator .caption-text"]
+                for part in
+                    ["#simulator .actions", "#simulator .diagram", "#simulator .caption-text"]
                 {
                     browser::scroll_into_view(part);
                 }
@@ -92,7 +100,7 @@ impl Playback {
 
     /// Seeks like [`Playback::seek`], and within that instant to the event with the given index.
     pub fn seek_event(self, at: Time, event: Option<usize>) {
-        self.run.when_ready(move || {
+        self.when_ready(move || {
             if untrack(|| self.quiz.open_question()).is_none() {
                 let axis = self.timeline.axis_untracked();
                 self.player
@@ -104,7 +112,7 @@ impl Playback {
     /// Moves by a number of keyframes. Stepping past the last keyframe displays the whole run or
     /// the quiz question.
     pub fn step(self, keyframes: isize) {
-        self.run.when_ready(move || {
+        self.when_ready(move || {
             let scene = self.run.scene_untracked();
             let (story, end) = (scene.story(), self.end_ms());
             let count = (0..story.keyframes.len())

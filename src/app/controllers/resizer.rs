@@ -63,9 +63,9 @@ impl Resizer {
 
     /// Stops playback and starts a drag. The time axis stays fixed during the drag.
     pub fn grab(self, HandlePosition { handle, .. }: HandlePosition) {
+        let axis = self.timeline.frame_untracked().diagram.axis.clone();
         self.player.show_whole_run();
         self.url.end_adjustment();
-        let axis = self.timeline.frame_untracked().diagram.axis.clone();
         let duration = match handle.kind {
             // The service may have granted another lease than the requested one.
             HandleKind::Lease => handle.at.since(handle.from),

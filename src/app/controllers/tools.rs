@@ -139,10 +139,13 @@ impl Tools {
         request_animation_frame(move || browser::focus(&format!("[data-id='{id}']")));
     }
 
-    /// Closes the open panel or, if there is none, the map. Returns whether either was open.
+    /// Closes the open panel, or else switches off another tool. Returns whether any was on.
     pub fn close_topmost(self) -> bool {
-        let map = Some(Tool::Map).filter(|&map| self.is_on(map) && self.url.offers("tools"));
+        // The question of a figure is its author's, and no button would bring it back.
+        let quiz = (self.url.place() == Placement::Page).then_some(Tool::Quiz);
+        let mut others = [Tool::Map, Tool::ClientView].into_iter().chain(quiz);
+        let other = others.find(|&tool| self.is_on(tool) && self.url.offers("tools"));
         let open = self.mode.get().panel.map(Tool::Panel);
-        open.or(map).map(|tool| self.switch_off(tool)).is_some()
+        open.or(other).map(|tool| self.switch_off(tool)).is_some()
     }
 }

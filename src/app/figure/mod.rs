@@ -7,14 +7,14 @@ use locksim_analysis::quiz::QuizQuestion;
 use locksim_model::Time;
 use locksim_params::{Keyword, Query, ViewOptions};
 use locksim_view::diagram::Placement;
-use locksim_view::embed::inline_settings;
+use locksim_view::embed::{has_full_sentence, inline_settings};
 use serde_json::json;
 
 use crate::app::browser;
-use crate::app::components::caption::Caption;
+use crate::app::components::caption::{Caption, RunCaptionSpace};
 use crate::app::components::panel_frame::MapPanel;
 use crate::app::components::run_view::{Notices, RunView, init_page};
-use crate::app::components::sentence::Sentence;
+use crate::app::components::sentence::{Sentence, Settings, ShortSentence};
 use crate::app::components::toolbar::FigureToolbar;
 use crate::app::context::{
     use_mode, use_navigator, use_player, use_quiz, use_run, use_timeline, use_url,
@@ -57,7 +57,7 @@ pub fn Figure(
                 <div class="stage">
                     <MapPanel />
                     <RunView controls=Controls().into_any()>
-                        <Caption><ResetButton host_query /><SkipButton /><SimulatorLink /></Caption>
+                        <Caption><RunCaptionSpace /><ResetButton host_query /><SkipButton /><SimulatorLink /></Caption>
                     </RunView>
                 </div>
                 <FigureToolbar />
@@ -71,9 +71,10 @@ pub fn Figure(
 fn Controls() -> impl IntoView {
     let (url, mode) = (use_url(), use_mode());
     let is_wanted = Memo::new(move |_| !inline_settings(&url.query()).is_empty());
+    let is_full = has_full_sentence(url.query_untracked().view.controls);
     view! {
-        <Sentence />
-        <div class="inline-settings" hidden=move || mode.get().hides_outcome()>
+        <Sentence>{if is_full { Settings().into_any() } else { ShortSentence().into_any() }}</Sentence>
+        <div class="inline-settings" hidden=move || mode.get().is_guessing()>
             <Lazy chunk=Chunk::InlineSettings is_wanted />
         </div>
     }
@@ -96,14 +97,14 @@ fn ResetButton(host_query: ReadSignal<String>) -> impl IntoView {
 /// The button that ends playback. It is an icon, so that it fits beside the caption.
 #[component]
 fn SkipButton() -> impl IntoView {
-    let (player, mode) = (use_player(), use_mode());
+    let (url, player, mode) = (use_url(), use_player(), use_mode());
     Effect::new(move || {
         if !mode.get().is_in_playback() && browser::find(".skip-icon:focus").is_some() {
             browser::focus_in_place(".play");
         }
     });
     view! {
-        <button class="skip-icon" aria-label="Skip to the end" title="Skip to the end" on:click=move |_| player.show_whole_run()>
+        <button class="skip-icon" hidden=move || !url.is_compact_figure() aria-label="Skip to the end" title="Skip to the end" on:click=move |_| player.show_whole_run()>
             <svg viewBox="0 0 20 20" aria-hidden="true"><path d="M4 4l9 6-9 6zM16 3v14"></path></svg>
         </button>
     }
@@ -116,7 +117,9 @@ fn SimulatorLink() -> impl IntoView {
     let href = move || {
         let mut query = *url.query();
         query.view = ViewOptions { quiz: query.view.quiz, ..query.view.for_full_page() };
-        if let (Some(_), Some(playhead)) = (player.progress().elapsed, &timeline.frame().playhead) {
+        if let (Some(_), Some(playhead)) = (player.progress().elapsed, &timeline.frame().playhead)
+            && !playhead.is_live
+        {
             query.view.time = playhead.now.since(Time::ZERO);
         }
         [SIMULATOR_URL, &query.print()].concat()

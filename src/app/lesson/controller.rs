@@ -5,7 +5,7 @@ use std::sync::Arc;
 use leptos::prelude::*;
 use locksim_params::ResolvedQuery;
 use locksim_view::course::{Activity, LessonPosition, LessonQuery, grade_prediction};
-use locksim_view::diagram::Scene;
+use locksim_view::diagram::{Scene, Story};
 
 use crate::app::browser;
 use crate::app::controllers::navigator::Navigator;
@@ -82,6 +82,11 @@ impl Lesson {
         self.mode.get().hides_outcome() || self.activity().is_short_of_goal(&self.run.scene().run)
     }
 
+    /// Returns whether the state view is playing, and the takeaway is still to come.
+    pub fn is_demonstrating(self) -> bool {
+        self.position().step().has_state_view && self.mode.get().is_in_playback()
+    }
+
     /// Returns what the current run teaches, after the feedback on the reader's answer, if any.
     pub fn takeaway(self) -> Option<String> {
         let takeaway = self.activity().takeaway(&self.run.scene().run)?;
@@ -118,8 +123,8 @@ impl Lesson {
     }
 
     /// Shows a run of the current step. All runs of a slider share one time scale.
-    fn show_run(self, query: &ResolvedQuery) {
-        self.navigator.open(**query);
+    pub fn show_run(self, query: &ResolvedQuery) {
+        self.navigator.open(self.position().step().configure(**query));
         if let Some(longest) = self.activity().longest_slider_run() {
             self.timeline.keep_scale_of(Arc::new(Scene::new(longest)));
         }
@@ -138,9 +143,17 @@ impl Lesson {
     }
 
     /// Shows the end of the step, as if the reader had done what it asks for.
-    pub fn conclude(self) {
+    fn conclude(self) {
         if let Some(example) = self.activity().conclusion() {
             self.show_run(&example.query());
+        }
+    }
+
+    /// Concludes the step, and plays its decisive part if it has the state view.
+    pub fn demonstrate(self) {
+        self.conclude();
+        if self.position().step().has_state_view {
+            self.playback.play(Story::before_expiry_ms);
         }
     }
 

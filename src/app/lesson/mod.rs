@@ -5,7 +5,7 @@ mod controller;
 
 use controller::Lesson;
 use leptos::prelude::*;
-use locksim_params::schema;
+use locksim_params::{Query, ViewOptions, schema};
 use locksim_view::course::{
     Activity, Control, Example, LessonPosition, NUMBERED_CHAPTERS, Protection, TAKEAWAYS,
 };
@@ -22,7 +22,7 @@ use crate::app::components::panel_frame::MapPanel;
 use crate::app::components::run_view::{Notices, RunView, init_page};
 use crate::app::components::site_frame;
 use crate::app::components::slides::{PresentButton, SlideControls};
-use crate::app::context::{use_mode, use_navigator, use_url};
+use crate::app::context::{use_mode, use_navigator, use_player, use_url};
 use crate::app::state::url::Change;
 
 /// Replaces the content of `root` with the lesson.
@@ -47,7 +47,14 @@ pub fn LessonPage(query: String) -> impl IntoView {
     let is_neutral = Signal::derive(move || {
         matches!(lesson.activity(), Activity::Experiment { control: Control::Choice(_), .. })
     });
-    let controls = move || (move || control(lesson.activity())).into_any();
+    // A step stays finished while the reader goes on trying its control.
+    let finished_step = Memo::new(move |previous: Option<&Option<LessonPosition>>| {
+        let position = Some(lesson.position());
+        position.filter(|_| previous == Some(&position) || !lesson.is_unfinished())
+    });
+    let is_finished = Signal::derive(move || finished_step.read().is_some());
+    let invites_next = Signal::derive(move || is_finished.get() && !mode.get().is_in_playback());
+    let controls = move || (move || control(lesson)).into_any();
     view! {
         <Notices />
         <div class="lesson">
@@ -56,10 +63,10 @@ pub fn LessonPage(query: String) -> impl IntoView {
             <p class="puzzle-status" role="status" hidden=move || !shows_map()>{move || shows_map().then(|| lesson.takeaway())}</p>
             <div class="stage" hidden=is_summary>
                 <MapPanel />
-                <Show when=move || !is_summary()><RunView controls=controls()><Caption takeaway is_neutral /></RunView></Show>
+                <Show when=move || !is_summary()><RunView controls=controls()><Caption takeaway is_neutral is_quiet=invites_next /></RunView></Show>
             </div>
             {move || is_summary().then(Summary)}
-            <StepNavigation lesson />
+            <StepNavigation lesson is_finished is_prominent=invites_next />
         </div>
         <Show when=move || mode.get().is_presenting()>
             <SlideControls forward=move || lesson.next_slide() back=move || lesson.previous_slide() />
@@ -71,43 +78,39 @@ fn step_url(position: LessonPosition) -> String {
     ["?step=", position.step().id].concat()
 }
 
-/// The step's title and number. The number opens the list of chapters.
+/// The step's title and its counter. That opens a list with the same titles and numbers, by chapter.
 #[component]
 fn Heading(lesson: Lesson) -> impl IntoView {
-    let progress = move || {
-        let position = lesson.position();
-        let path = if position.chapter_number().is_some() { "" } else { "Extra " };
-        format!("{path}{} of {}", position.number(), position.path().count())
+    let step = move |position: LessonPosition| {
+        let current = move || (lesson.position() == position).then_some("step");
+        view! { <li value=position.number()><a href=step_url(position) aria-current=current>{position.step().title}</a></li> }
     };
     let chapter = move |first: LessonPosition| {
-        let is_current = move || lesson.position().chapter().id == first.chapter().id;
-        view! {
-            <li class:extra-chapter=first.chapter_number().is_none()>
-                <a href=step_url(first) aria-current=move || is_current().then_some("step")>{first.chapter().title}</a>
-            </li>
-        }
+        let steps = first.path().filter(|position| position.chapter().id == first.chapter().id);
+        let prefix = first.chapter_number().is_none().then_some("Extra: ");
+        view! { <li class="chapter"><small>{prefix}<span>{first.chapter().title}</span></small><ol>{steps.map(step).collect_view()}</ol></li> }
     };
     let title = Signal::derive(move || lesson.position().step().title);
     view! {
-        <PageTitle title position=Signal::derive(progress) contents_name="Chapters">
+        <PageTitle title position=Signal::derive(move || lesson.position().counter()) contents_name="All steps">
             {LessonPosition::chapter_starts().map(chapter).collect_view()}
         </PageTitle>
     }
 }
 
-/// Renders the control of an experiment. The whole map is part of the run's view instead.
-fn control(activity: &'static Activity) -> Option<impl IntoView> {
-    let Activity::Experiment { control, start, goal } = activity else { return None };
+/// Renders the control of an experiment. The main button and the whole map are part of the run's view instead.
+fn control(lesson: Lesson) -> Option<impl IntoView> {
+    let Activity::Experiment { control, start, goal } = lesson.activity() else { return None };
     let (url, navigator) = (use_url(), use_navigator());
     let control = match control {
         Control::Switch(label) => {
             let is_on = Signal::derive(move || goal.is_run(&url.run()));
             let on_change = Callback::new(move |is_on| {
-                navigator.open(*if is_on { goal } else { start }.query())
+                if is_on { lesson.demonstrate() } else { lesson.show_run(&start.query()) }
             });
             view! { <Switch label is_on on_change /> }.into_any()
         }
-        Control::PauseSlider(range) | Control::ToleranceSlider { range, .. } => {
+        Control::ToleranceSlider { range, .. } => {
             let (key, pause) = (&schema::PAUSE, move || url.query().params.pause);
             view! {
                 <label for="pause-slider">"Pause"</label>
@@ -127,7 +130,7 @@ fn control(activity: &'static Activity) -> Option<impl IntoView> {
         }
         Control::Choice(protections) => view! { <Choice protections goal /> }.into_any(),
         &Control::Strip(site) => view! { "Pause" <SingleStrip site /> }.into_any(),
-        Control::Map { .. } => return None,
+        Control::LivePause | Control::Map { .. } => return None,
     };
     Some(view! { <div class="step-control">{control}</div> })
 }
@@ -151,14 +154,18 @@ fn Choice(protections: &'static [Protection], goal: &'static Example) -> impl In
 /// The bar with Back and Next. Until the reader has done what the step asks for, Next is replaced by
 /// Show me, which does it. After the last step, it leads to the exercises.
 #[component]
-fn StepNavigation(lesson: Lesson) -> impl IntoView {
-    let url = use_url();
-    // A step stays finished while the reader goes on trying its control.
-    let finished_step = Memo::new(move |previous: Option<&Option<LessonPosition>>| {
-        let position = Some(lesson.position());
-        position.filter(|_| previous == Some(&position) || !lesson.is_unfinished())
-    });
-    let is_finished = move || finished_step.read().is_some();
+fn StepNavigation(
+    lesson: Lesson,
+    is_finished: Signal<bool>,
+    is_prominent: Signal<bool>,
+) -> impl IntoView {
+    let (url, player) = (use_url(), use_player());
+    let is_finished = move || is_finished.get();
+    let simulator_url = move || {
+        let query = *url.query();
+        let view = ViewOptions { quiz: query.view.quiz, ..query.view.for_full_page() };
+        ["./?", &Query { view, ..query }.print()].concat()
+    };
     let is_last = move || lesson.position().next().is_none();
     let go = move |neighbor: fn(LessonPosition) -> Option<LessonPosition>| {
         let Some(position) = neighbor(lesson.position()) else { return };
@@ -177,14 +184,24 @@ fn StepNavigation(lesson: Lesson) -> impl IntoView {
             }
         });
     };
-    let advance = move |_| if is_finished() { go(LessonPosition::next) } else { lesson.conclude() };
+    // Next would leave the step before its takeaway has appeared.
+    let is_skip = move || is_finished() && lesson.is_demonstrating();
+    let advance = move |_| {
+        if is_skip() {
+            player.show_whole_run()
+        } else if is_finished() {
+            go(LessonPosition::next)
+        } else {
+            lesson.demonstrate()
+        }
+    };
     view! {
         <nav class="step-navigation" aria-label="Steps">
             <button class="btn" data-id="back" disabled=move || lesson.position().previous().is_none() on:click=move |_| go(LessonPosition::previous)>"Back"</button>
-            <a class="txt" data-id="open" hidden=is_last href=move || ["./?", &url.query().print()].concat()>"Open in the simulator"</a>
+            <a class="txt" data-id="open" hidden=is_last href=simulator_url>"Open in the simulator"</a>
             <PresentButton on_enter=move || lesson.rewind_slides() />
-            <button class="btn forward" class:primary=is_finished data-id="forward" hidden=is_last on:click=advance>
-                {move || if is_finished() { "Next" } else { "Show me" }}
+            <button class="btn forward" class:primary=is_prominent data-id="forward" hidden=is_last on:click=advance>
+                {move || if is_skip() { "Skip" } else if is_finished() { "Next" } else { "Show me" }}
             </button>
             <a class="btn forward primary" href="exercises.html" hidden=move || !is_last()>"Exercises"</a>
         </nav>
@@ -197,7 +214,7 @@ fn Summary() -> impl IntoView {
     let takeaways =
         TAKEAWAYS.map(|(claim, explanation)| view! { <li><b>{claim}</b> " " {explanation}</li> });
     let chapter_link = |first: LessonPosition| {
-        view! { <a href=step_url(first)>"Side chapter: " {first.chapter().title}</a> }
+        view! { <a href=step_url(first)>"Extra: " {first.chapter().title}</a> }
     };
     view! {
         <div class="summary">

@@ -12,15 +12,16 @@ use locksim_view::text::{premise, workload_note};
 
 use crate::app::browser;
 use crate::app::components::caption::{Caption, PrintedUrl};
-use crate::app::components::cards_slot::{CardsSlot, CardsToggle};
 use crate::app::components::log::Log;
 use crate::app::components::panel_frame::{MapPanel, Panels};
 use crate::app::components::run_view::{Notices, RunView, init_page};
-use crate::app::components::sentence::Sentence;
+use crate::app::components::sentence::{Sentence, Settings};
 use crate::app::components::site_frame;
 use crate::app::components::slides::SlideControls;
 use crate::app::components::toolbar::ToolsMenu;
-use crate::app::context::{use_mode, use_navigator, use_playback, use_run, use_timeline, use_url};
+use crate::app::context::{
+    use_mode, use_navigator, use_panels, use_playback, use_run, use_timeline, use_url,
+};
 use crate::app::state::url::Change;
 use crate::app::tasks::requests::FollowUpRequest;
 use crate::app::tasks::worker::Response;
@@ -84,16 +85,18 @@ pub fn Simulator(
     let reply = reply.filter(|_| untrack(|| url.run()) == request.0);
     use_run().follow_ups().preload(reply.map(|reply| Response { request, reply }.into()));
     let height = move || format!("--height: {}", timeline.frame().diagram.height as i32);
-    let controls = view! { <Notices /> <Sentence /> <WorkloadNote /> <CardsToggle /> }.into_any();
+    place_toolbar();
+    let controls =
+        view! { <Notices /> <Sentence><Settings /></Sentence> <WorkloadNote /> }.into_any();
     view! {
         <div class="masthead">
-            <h1>"A lock can be gone while its holder still uses it"</h1>
-            <p class="intro lead">{move || premise(url.run().setup())}</p> " "
+            <h1>"A lock can expire while its holder still uses it"</h1>
+            <p class="intro">{move || premise(url.run().setup())}</p> " "
             <a class="start" data-id="lesson" href="learn.html">"Start the lesson"</a>
         </div>
         <div class="workbench" style=height data-follow-up=default_follow_up>
             <Experiments />
-            <RunView controls cards=CardsSlot().into_any()><Caption /></RunView>
+            <RunView controls><Caption /></RunView>
             <div class="side"><ToolsMenu /><div class="panels"><Panels /><MapPanel /></div></div>
             <div class="log-slot">{move || has_log.get().then(Log)}</div>
         </div>
@@ -102,6 +105,22 @@ pub fn Simulator(
         </Show>
         <PrintedUrl />
     }
+}
+
+/// Keeps the toolbar where it is seen, so that the tab order follows the layout. Rendering it in two
+/// places instead would add to the download.
+fn place_toolbar() {
+    let (is_wide, panels) = (browser::matches_media("(width >= 1000px)"), use_panels());
+    Effect::new(move |_: Option<Option<()>>| {
+        let (misplaced, successor) = if is_wide.get() {
+            (".side > .toolbar", ".workbench > .run")
+        } else {
+            (".workbench > .toolbar", ".side > .panels")
+        };
+        // A dialog that is moved stops being modal.
+        let toolbar = browser::find(misplaced).filter(|_| !panels.is_sharing())?;
+        browser::find(successor)?.before_with_node_1(&toolbar).ok()
+    });
 }
 
 /// The links to the four experiments, as tabs.

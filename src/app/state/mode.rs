@@ -4,7 +4,6 @@
 use leptos::prelude::*;
 use locksim_params::schema;
 use locksim_view::cards::has_cards;
-use locksim_view::diagram::Placement;
 
 use super::cards::CardsState;
 use super::panels::{Panel, PanelState};
@@ -31,6 +30,8 @@ pub enum PlaybackPhase {
     NotStarted,
     /// There is a playhead, which may be paused.
     InProgress,
+    /// The reader has paused client A, and the run that follows is not known yet.
+    Live,
     Ended,
 }
 
@@ -81,6 +82,7 @@ impl Mode {
                 (Some(_), Some(_)) => Disclosure::Answer,
             };
             let playback = match progress.elapsed {
+                _ if progress.live.is_some() => PlaybackPhase::Live,
                 Some(_) => PlaybackPhase::InProgress,
                 None if progress.has_played => PlaybackPhase::Ended,
                 None => PlaybackPhase::NotStarted,
@@ -101,14 +103,14 @@ impl Mode {
             let is_offered = |panel: &Panel| {
                 url.offers("tools") || *panel == Panel::Faults && url.offers(schema::FAULTS.name)
             };
-            let allows_panel = layout == PageLayout::Standard && !mode.hides_outcome();
+            let allows_panel = layout == PageLayout::Standard && !mode.is_guessing();
             let panel = panels.current().filter(|panel| allows_panel && is_offered(panel));
-            let has_place = url.place() == Placement::Page
+            let has_place = url.has_state_view()
                 && layout != PageLayout::Exercise
                 && panel.is_none()
                 && !mode.shows_map;
             let is_covered = query.compared().is_none() && has_cards(query.run().setup());
-            let cards = if !has_place || !is_covered || mode.hides_outcome() {
+            let cards = if !has_place || !is_covered || mode.is_guessing() {
                 CardsVisibility::Unavailable
             } else if cards.is_open() {
                 CardsVisibility::Open
@@ -133,13 +135,22 @@ impl Mode {
         self.disclosure == Disclosure::ClientView
     }
 
-    /// Returns whether nothing on the page may reveal how the run ends.
-    pub fn hides_outcome(self) -> bool {
+    /// Returns whether the user is to guess what happens, which the tools and the cards would tell.
+    pub fn is_guessing(self) -> bool {
         self.is_asking() || self.is_client_view()
     }
 
+    pub fn is_live(self) -> bool {
+        self.playback == PlaybackPhase::Live
+    }
+
+    /// Returns whether nothing on the page may reveal how the run ends.
+    pub fn hides_outcome(self) -> bool {
+        self.is_guessing() || self.is_live()
+    }
+
     pub fn is_in_playback(self) -> bool {
-        self.playback == PlaybackPhase::InProgress
+        matches!(self.playback, PlaybackPhase::InProgress | PlaybackPhase::Live)
     }
 
     pub fn shows_cards(self) -> bool {
@@ -152,7 +163,7 @@ impl Mode {
 
     /// Returns the name and value of each attribute of the root element. A default has no
     /// attribute, so that the static HTML needs none.
-    pub fn attributes(self) -> [(&'static str, Option<&'static str>); 6] {
+    pub fn attributes(self) -> [(&'static str, Option<&'static str>); 7] {
         let disclosure = match self.disclosure {
             Disclosure::Outcome => None,
             Disclosure::Question => Some("question"),
@@ -161,7 +172,7 @@ impl Mode {
         };
         let playback = match self.playback {
             PlaybackPhase::NotStarted => None,
-            PlaybackPhase::InProgress => Some("in-progress"),
+            PlaybackPhase::InProgress | PlaybackPhase::Live => Some("in-progress"),
             PlaybackPhase::Ended => Some("ended"),
         };
         let layout = match self.layout {
@@ -177,6 +188,7 @@ impl Mode {
         [
             ("data-disclosure", disclosure),
             ("data-playback", playback),
+            ("data-live", self.is_live().then_some("")),
             ("data-layout", layout),
             ("data-panel", panel),
             ("data-map", self.shows_map.then_some("")),

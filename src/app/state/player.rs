@@ -4,6 +4,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use leptos::prelude::*;
+use locksim_model::Time;
+use locksim_view::diagram::live::LivePause;
 use locksim_view::diagram::{Scene, Within as _};
 use locksim_view::text::Verdict;
 
@@ -35,6 +37,38 @@ pub struct Progress {
     /// A verdict to show instead of the run's own. It is cleared when the playback position
     /// changes.
     pub verdict_override: Option<Verdict>,
+    /// The live pause, if it takes the place of the story.
+    pub live: Option<LivePhase>,
+    /// The time that the axis covers from the start of a live pause to the end of its playback.
+    pub horizon: Option<Time>,
+    /// Whether this run comes from a live pause that was too short to change the outcome.
+    pub is_resumed_early: bool,
+}
+
+/// The progress of a live pause.
+#[derive(Clone, PartialEq)]
+pub enum LivePhase {
+    /// The stand-in is being simulated.
+    Preparing,
+    /// Client A is paused in the stand-in.
+    Paused(Arc<LivePause>),
+    /// The playhead waits for the run that the reader's press has set.
+    Resuming(Arc<LivePause>),
+}
+
+impl Progress {
+    /// Returns whether the reader has paused client A, and has yet to resume it.
+    pub fn awaits_resume(&self) -> bool {
+        matches!(self.live, Some(LivePhase::Preparing | LivePhase::Paused(_)))
+    }
+
+    /// Returns the live pause that paces the playhead, if any.
+    pub fn pace(&self) -> Option<&Arc<LivePause>> {
+        match self.live.as_ref()? {
+            LivePhase::Preparing => None,
+            LivePhase::Paused(live) | LivePhase::Resuming(live) => Some(live),
+        }
+    }
 }
 
 impl PlayerState {
@@ -90,8 +124,42 @@ impl PlayerState {
         self.progress.set(Progress::default());
     }
 
+    /// Stops at the current position. A live pause has none in the story, and is canceled.
     pub fn pause(self) {
+        let progress = self.progress_untracked();
+        self.stop_at(progress.elapsed.filter(|_| progress.live.is_none()));
+    }
+
+    /// Stops at the current position, in a phase of a live pause.
+    pub fn enter(self, phase: LivePhase) {
         self.stop_at(self.progress_untracked().elapsed);
+        let mut progress = self.progress.write();
+        progress.has_played |= matches!(phase, LivePhase::Resuming(_));
+        progress.live = Some(phase);
+    }
+
+    /// Ends a live pause, if there is one, and displays the run in the URL.
+    pub fn cancel_live_pause(self) {
+        if self.progress_untracked().live.is_some() {
+            self.show_whole_run();
+        }
+    }
+
+    /// Runs the clock of a live pause from its start until it stops.
+    pub fn run_clock(self, live: Arc<LivePause>) {
+        self.seek(0.0);
+        let until = live.duration_ms;
+        self.progress.update(|progress| {
+            (progress.is_playing, progress.horizon) = (true, Some(live.horizon));
+            progress.live = Some(LivePhase::Paused(live));
+        });
+        self.animate(0.0, until, browser::now(), self.generation());
+    }
+
+    /// Plays the run that follows a live pause, from a position in milliseconds.
+    pub fn play_rest(self, scene: Arc<Scene>, from: f64, is_resumed_early: bool) {
+        self.progress.write().is_resumed_early = is_resumed_early;
+        self.play(scene, from, f64::INFINITY);
     }
 
     /// Pauses at a position, in milliseconds of playback time.
@@ -107,43 +175,52 @@ impl PlayerState {
 
     fn stop_at(self, elapsed: Option<f64>) {
         self.generation.update_value(|generation| *generation += 1);
-        self.progress.update(|it| {
-            *it = Progress { elapsed, has_played: it.has_played, ..Progress::default() };
+        self.progress.update(|progress| {
+            let Progress { has_played, is_resumed_early, horizon, .. } = *progress;
+            let horizon = elapsed.and(horizon);
+            *progress =
+                Progress { elapsed, has_played, is_resumed_early, horizon, ..Progress::default() };
         });
     }
 
     /// Plays between two positions, in milliseconds of playback time.
     pub fn play(self, scene: Arc<Scene>, from: f64, until: f64) {
         self.seek(from);
-        self.progress.update(|it| (it.is_playing, it.has_played) = (true, true));
+        self.progress.update(|progress| (progress.is_playing, progress.has_played) = (true, true));
         let until = until.min(scene.story().duration_ms);
         if browser::prefers_reduced_motion() {
             let first = scene.story().keyframe_at(from);
             self.step_keyframes(scene, first, until, self.generation());
         } else {
-            self.animate(until, browser::now(), self.generation());
+            self.animate(from, until, browser::now(), self.generation());
         }
     }
 
-    fn animate(self, until: f64, last_frame: f64, generation: u32) {
+    fn animate(self, mut elapsed: f64, until: f64, last_frame: f64, generation: u32) {
         request_animation_frame(move || {
             // An inline figure can be unmounted while it plays, which disposes of its signals.
             if self.generation.try_get_value() != Some(generation) {
                 return;
             }
-            let Some(mut elapsed) = self.progress_untracked().elapsed else {
-                return;
-            };
             let now = browser::now();
             elapsed += (now - last_frame).within(0.0, MAX_FRAME_TIME) * self.speed.get_value();
+            let progress = self.progress_untracked();
             if elapsed >= until {
-                if !self.repeats.get_value() {
-                    return self.show_whole_run();
+                match progress.live {
+                    Some(phase) => {
+                        self.seek(until);
+                        return self.enter(phase);
+                    }
+                    None if self.repeats() => elapsed = 0.0,
+                    None => return self.show_whole_run(),
                 }
-                elapsed = 0.0;
             }
-            self.progress.update(|it| it.elapsed = Some(elapsed));
-            self.animate(until, now, generation);
+            let stepped = progress.pace().filter(|_| browser::prefers_reduced_motion());
+            let position = Some(stepped.map_or(elapsed, |live| live.last_event_ms(elapsed)));
+            if position != progress.elapsed {
+                self.progress.write().elapsed = position;
+            }
+            self.animate(elapsed, until, now, generation);
         });
     }
 

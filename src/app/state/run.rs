@@ -8,9 +8,11 @@ use std::time::Duration;
 
 use leptos::prelude::*;
 use locksim_params::{Resolved, ResolvedQuery};
+use locksim_view::diagram::live::stand_in;
 use locksim_view::diagram::{PendingScene, Placement, Scene, SceneSpec};
 use locksim_view::text::run_summary;
 
+use super::player::PlayerState;
 use super::url::UrlState;
 use crate::app::tasks::requests::{FollowUpRequest, PENDING_TEXT, VerdictRequest};
 use crate::app::tasks::slices::run_in_slices;
@@ -34,18 +36,20 @@ type Deferred = Box<dyn FnOnce()>;
 impl RunState {
     /// Creates the state. The scene is recomputed when the run changes, but not when only display
     /// options change.
-    pub fn new(url: UrlState) -> RunState {
+    pub fn new(url: UrlState, player: PlayerState) -> RunState {
         let counterexample = RwSignal::new(None::<Resolved>);
         // Slides use the compact layout of an embedded figure, scaled up to fill the screen.
         let placement =
             Memo::new(move |_| if url.is_presenting() { Placement::Embedded } else { url.place() });
+        let is_paused = Memo::new(move |_| player.progress().awaits_resume());
         let requested = Memo::new(move |_| {
-            (
-                SceneSpec::of(
-                    &counterexample.get().map_or_else(|| url.query(), ResolvedQuery::from),
-                ),
-                placement.get(),
-            )
+            let mut spec = SceneSpec::of(
+                &counterexample.get().map_or_else(|| url.query(), ResolvedQuery::from),
+            );
+            if is_paused.get() {
+                spec.primary = stand_in(&spec.primary);
+            }
+            (spec, placement.get())
         });
         let quick = memo_by_identity(move |_| {
             let (runs, placement) = requested.get();
@@ -53,10 +57,19 @@ impl RunState {
         });
         let long = long_scene(Memo::new(move |_| quick.read().is_none().then(|| requested.get())));
         let current = move || quick.get().or_else(|| long.get());
+        let is_live = Memo::new(move |_| player.progress().live.is_some());
+        let before_pause = StoredValue::new(None);
         let scene = Memo::new_with_compare(
             move |previous: Option<&Arc<Scene>>| {
                 let default = || Arc::new(Scene::of(&Resolved::default().into(), placement.get()));
-                current().or(previous.cloned()).unwrap_or_else(default)
+                // A stand-in must not be what fades out while the next run is simulated.
+                let previous =
+                    if is_live.get() { previous.cloned() } else { before_pause.get_value() };
+                let scene = current().or(previous).unwrap_or_else(default);
+                if !is_live.get() {
+                    before_pause.set_value(Some(scene.clone()));
+                }
+                scene
             },
             |one, other| one.map(Arc::as_ptr) != other.map(Arc::as_ptr),
         );

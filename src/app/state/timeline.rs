@@ -51,23 +51,27 @@ impl TimelineState {
     ) -> TimelineState {
         let (width, divergence) = (RwSignal::new(DEFAULT_WIDTH), RwSignal::new(None));
         let scale = RwSignal::new(None::<Arc<Scene>>);
+        let horizon = Memo::new(move |_| player.progress().horizon);
+        let is_live = Memo::new(move |_| mode.get().is_live());
         let axis = memo_without_eq(move || {
             let (scene, scale) = (run.scene(), scale.get());
             let peer = scale.as_ref().map(|earlier| &earlier.run);
             let peer = peer.filter(|earlier| scene.should_keep_scale_of(earlier));
-            drag.fault_axis().unwrap_or_else(|| scene.shared_axis(peer, width.get()))
+            let fitted = drag.fault_axis().unwrap_or_else(|| scene.shared_axis(peer, width.get()));
+            let live = horizon.get().map(|end| TimeAxis::linear(end, fitted.width()));
+            // An early resume can lead to a retry, for which the axis has no room.
+            live.filter(|axis| is_live.get() || scene.run.end < axis.end()).unwrap_or(fitted)
         });
-        // The fault editor has its own handles.
-        let handles =
-            Memo::new(
-                move |_| {
-                    if panels.is_open(Panel::Faults) { Vec::new() } else { url.handles() }
-                },
-            );
+        let handles = Memo::new(move |_| {
+            let is_at_rest = !player.progress().is_playing && !mode.get().hides_outcome();
+            // The fault editor has its own handles.
+            if is_at_rest && !panels.is_open(Panel::Faults) { url.handles() } else { Vec::new() }
+        });
         let markers = RwSignal::new(Markers::Hidden);
         let visible_markers = Memo::new(move |_| {
-            let has_other_text =
-                quiz.question().is_some() || player.progress().verdict_override.is_some();
+            let has_other_text = is_live.get()
+                || quiz.question().is_some()
+                || player.progress().verdict_override.is_some();
             // The fault editor draws over the diagram, and on a phone, Options covers the steps.
             let is_covered = panels.is_open(Panel::Faults)
                 || panels.is_open(Panel::Options) && width.get() < Layout::WIDE_MIN_WIDTH;
@@ -76,12 +80,15 @@ impl TimelineState {
         let shows_cards = Memo::new(move |_| mode.get().shows_cards());
         let frame = memo_without_eq(move || {
             let (scene, axis, handle) = (run.scene(), axis.get(), drag.handle());
-            let elapsed = player.progress().elapsed;
-            if let (None, Some(question)) = (elapsed, quiz.open_question()) {
+            let progress = player.progress();
+            if let (None, Some(question)) = (progress.elapsed, quiz.open_question()) {
                 let diagram = scene.quiz_diagram(&question, width.get(), &axis);
                 return Frame { diagram, playhead: Some(question.playhead.clone()) };
             }
-            let playhead = elapsed.map(|elapsed| scene.story().playhead_at(elapsed, &axis));
+            let playhead = progress.elapsed.map(|elapsed| match progress.pace() {
+                Some(live) => live.playhead_at(elapsed),
+                None => scene.story().playhead_at(elapsed, &axis),
+            });
             // Only the main page has room for the flags that mark the losing durations.
             let has_flags = handle.is_some() && scene.placement == Placement::Page;
             let follow_up = has_flags.then(|| run.follow_ups().recent()).flatten();
@@ -91,8 +98,8 @@ impl TimelineState {
                 playhead: playhead.as_ref(),
                 handles: &handles.get(),
                 has_drag_hint: !drag.has_dragged(),
-                // The cards say the same.
-                has_speech_bubbles: !shows_cards.get(),
+                // The cards say the same, and a bubble knows what follows.
+                has_speech_bubbles: !shows_cards.get() && !is_live.get(),
                 markers: visible_markers.get(),
                 drag: handle.as_ref(),
                 loss_intervals: follow_up.as_ref().map_or(&[], |it| &it.reply.loss_intervals),
@@ -124,6 +131,11 @@ impl TimelineState {
     /// Returns the time of the playhead, or `None` if the whole run is displayed.
     pub fn now(self) -> Option<Time> {
         self.frame().playhead.as_ref().map(|playhead| playhead.now)
+    }
+
+    /// Returns whether the frame is that of a live pause, which stays while the next run is simulated.
+    pub fn is_live(self) -> bool {
+        self.frame().playhead.as_ref().is_some_and(|playhead| playhead.is_live)
     }
 
     pub fn frame_untracked(self) -> Arc<Frame> {

@@ -8,8 +8,10 @@ use locksim_params::{
     Controls, EditSequence, KEYS, Key, Notice, Params, Query, Resolved, ResolvedQuery, ViewOptions,
     schema,
 };
+use locksim_view::diagram::live::has_pause;
 use locksim_view::diagram::{HandleKind, Placement};
 use locksim_view::text::unsupported_reason;
+use web_sys::ScrollRestoration;
 
 use crate::app::browser;
 
@@ -41,6 +43,8 @@ pub struct UrlState {
     is_presenting: Memo<bool>,
     notices: RwSignal<Vec<String>>,
     history: RwSignal<HistoryPosition>,
+    /// Whether the current history entry is a copy of the one before it, which the next edit takes.
+    is_entry_reserved: StoredValue<bool>,
     /// The URL parameter that the user is currently adjusting, if any.
     adjusting: StoredValue<Option<&'static str>>,
     previous_params: StoredValue<Option<Params>>,
@@ -64,6 +68,7 @@ impl UrlState {
             }),
             notices: RwSignal::new(notices.iter().map(ToString::to_string).collect()),
             history: RwSignal::default(),
+            is_entry_reserved: StoredValue::new(false),
             adjusting: StoredValue::new(None),
             previous_params: StoredValue::new(None),
             chain: StoredValue::default(),
@@ -114,6 +119,28 @@ impl UrlState {
             Placement::Embedded => controls.offers(name),
             Placement::Lesson | Placement::Sidebar => false,
         }
+    }
+
+    /// Returns whether the run has the state view, if it has cards. A figure or a step of the lesson
+    /// asks for that with `state=on`.
+    pub fn has_state_view(self) -> bool {
+        self.place == Placement::Page || self.query().view.state
+    }
+
+    /// Returns whether the reader may pause client A, in a run that has such a pause.
+    pub fn allows_live_pause(self) -> bool {
+        self.place == Placement::Page
+            || self.query.with(|query| {
+                query.view.state
+                    && has_pause(query.run())
+                    && !query.view.controls.is_locked(schema::PAUSE.name)
+            })
+    }
+
+    /// Returns whether this is a figure without a live pause. It skips playback with an icon
+    /// instead of the main button.
+    pub fn is_compact_figure(self) -> bool {
+        self.place == Placement::Embedded && !self.allows_live_pause()
     }
 
     /// Returns the durations that the user may drag. Slides and the client view have none.
@@ -176,13 +203,29 @@ impl UrlState {
     /// Writes the run into the address bar, unless the page's URL names something other than a run.
     fn write_address(self, query_string: &str, is_new_entry: bool) {
         let push = match self.place {
-            Placement::Page => is_new_entry,
+            Placement::Page => !self.take_reservation() && is_new_entry,
             // The history of an embedded figure belongs to its host page.
             Placement::Embedded => false,
             Placement::Lesson | Placement::Sidebar => return,
         };
         browser::set_query_string(query_string, push);
         self.sync_history(push);
+    }
+
+    /// Adds the history entry of an edit before its value is known, so that Back can cancel it.
+    pub fn reserve_entry(self) {
+        if self.place == Placement::Page {
+            // Canceling returns to the current entry, which must not scroll the page.
+            browser::set_scroll_restoration(ScrollRestoration::Manual);
+            self.write_address(&self.query_untracked().print(), true);
+            browser::set_scroll_restoration(ScrollRestoration::Auto);
+            self.is_entry_reserved.set_value(true);
+        }
+    }
+
+    /// Ends the reservation of the current history entry, and returns whether there was one.
+    pub fn take_reservation(self) -> bool {
+        std::mem::take(&mut *self.is_entry_reserved.write_value())
     }
 
     /// Changes display options without adding a history entry.

@@ -186,6 +186,8 @@ for (const [run, choices] of [
   ["service=redlock&scenario=clock-jump", can("only the storage check")],
   ["library=client-go&scenario=outage", can("nothing")],
   ["compare=storage:fencing", can("only the lease check")],
+  ["", { "State view": "on, with “Pause A yourself”" }],
+  ["service=redlock&scenario=clock-jump", { ...can("everything"), "State view": "on" }],
   ["map=on", can("the numbers")],
   ["pause=9", { "Quiz question": "what will be stored" }],
 ] as const) {

@@ -32,8 +32,12 @@ async function followInstruction(page: Page, check: () => Promise<void>) {
   else if (premise.includes("Turn on")) await page.getByRole("switch").press("Space");
   else if (premise.includes("longest pause"))
     for (let step = 0; step < 6; step++) await page.getByRole("slider").press("ArrowLeft");
-  else if (premise.includes("Drag the slider")) await page.getByRole("slider").press("End");
-  else if (premise.includes("red band")) await page.getByRole("slider").press("PageDown");
+  else if (premise.includes("Pause A yourself")) {
+    await page.getByRole("button", { name: "Pause A yourself" }).press("Enter");
+    await expect(caption(page)).toContainText("Now resume A", { timeout: 40_000 });
+    await check();
+    await page.keyboard.press("Enter");
+  } else if (premise.includes("red band")) await page.getByRole("slider").press("PageDown");
   else if (premise.includes("what really happened"))
     await page.getByRole("button", { name: "Show what really happened" }).press("Enter");
   else if (premise.includes("Choose the"))
@@ -69,7 +73,7 @@ async function walk(page: Page, check: () => Promise<void>) {
     ["Every pause on one map", ["Extra 1 of 1"]],
     ["Leader election", ["Extra 1 of 2", "Extra 2 of 2"]],
   ] as const) {
-    await page.getByRole("link", { name: `Side chapter: ${chapter}` }).press("Enter");
+    await page.getByRole("link", { name: `Extra: ${chapter}` }).press("Enter");
     await expect(title(page)).toBeFocused();
     for (const progress of steps) await visit(progress);
     await expect(page).toHaveURL(/step=summary$/);
@@ -115,12 +119,14 @@ test("the URL names the step through the list of chapters, a reload and Back", {
   await page.getByRole("link", { name: "Start the lesson" }).click();
   await expect(diagram(page)).toBeVisible();
   await page.getByRole("button", { name: "1 of 22" }).click();
-  const chapters = page.locator("#contents a");
+  const chapters = page.locator("#contents small span");
+  await expect(page.locator("#contents [aria-current]")).toHaveText(await title(page).innerText());
   await expect(page.getByRole("navigation", { name: "Contents" }).getByRole("link")).toHaveText(
     await chapters.allTextContents(),
   );
   expect(await axeViolations(page)).toEqual([]);
-  await chapters.getByText("Let storage check").click();
+  await page.locator("#contents li[value='9']").getByText("Fencing tokens").click();
+  await expect(page.locator(".page-title button")).toHaveText("9 of 22");
   await page.getByRole("switch", { name: "Fencing" }).click();
   await expect(page).toHaveURL(/learn\.html\?step=fencing$/);
   await expect(page.locator(".lesson").getByRole("link", { name: "Open in the simulator" })).toHaveAttribute(
@@ -151,17 +157,25 @@ test("Show me does every step that the reader skips, and the last step leads on"
   test.slow();
   await openLesson(page);
   const withoutTask = [];
+  const withCards = [];
   for (let step = 1; step < 22; step++) {
     await expect(page.locator(".page-title button")).toHaveText(`${step} of 22`);
     if (await showMe(page).isVisible()) {
       const before = await takeaway(page).textContent();
       await showMe(page).press("Enter");
+      const skip = page.getByRole("button", { name: "Skip", exact: true });
+      if (await skip.isVisible()) {
+        await expect(page.locator(".cards")).toBeVisible();
+        withCards.push(new URL(page.url()).searchParams.get("step"));
+        await page.keyboard.press("Enter");
+      }
       await expect(next(page)).toBeFocused();
       await expect(takeaway(page)).not.toHaveText(before!);
       await expect(page.locator(".page-title button")).toHaveText(`${step} of 22`);
     } else withoutTask.push(await title(page).textContent());
     await next(page).press("Enter");
   }
+  expect(withCards).toEqual(["pause", "fencing", "gap", "redlock"]);
   expect(withoutTask).toEqual(["A mutex between machines", "Redis fails over"]);
   await expect(page.locator(".summary").getByRole("link", { name: "the simulator" })).toHaveAttribute("href", "./");
   await page.getByRole("navigation", { name: "Steps" }).getByRole("link", { name: "Exercises" }).press("Enter");
@@ -269,7 +283,7 @@ test("on every slide at 1920 x 1080, the diagram or the map fills half the scree
     await diagram(page).evaluateAll((all: any[]) => all.map((canvas) => delete canvas.smallest));
     if (await page.locator(".summary").isVisible()) {
       if (hasOpenedMap) break;
-      await page.getByRole("link", { name: "Side chapter: Every pause on one map" }).click();
+      await page.getByRole("link", { name: "Extra: Every pause on one map" }).click();
       hasOpenedMap = true;
     } else await page.keyboard.press("PageDown");
     if (await page.locator(".map-panel").isVisible()) await expect(page.locator(".map-strip i").first()).toBeVisible();

@@ -18,21 +18,20 @@ import {
 } from "../simulator";
 
 const play = (page: Page) => page.locator("#simulator").getByRole("button", { name: "Play", exact: true });
-const next = (page: Page) => page.locator("#simulator .next-btn:visible");
+const howLong = (page: Page) => page.getByRole("button", { name: "How long can A pause?" });
 
-/** Four pages, four experiments, the lesson, five settings, the state, two handles, Play, the next step, Tools and Share. */
-const MAX_CONTROLS = 21;
+/** Four pages, four experiments, the lesson, five settings, the state, two handles, Play, the pause, the next step, Tools and Share. */
+const MAX_CONTROLS = 22;
 
 for (const { width, height } of SCREENS) {
-  test(`the sentence, diagram and headline are above the fold at ${width} x ${height}`, {
+  test(`the sentence, diagram, headline and main button are above the fold at ${width} x ${height}`, {
     tag: "@layout",
   }, async ({ page }) => {
     const errors = collectErrors(page);
     await page.setViewportSize({ width, height });
     await open(page);
     await expect(caption(page)).toHaveText("B’s write is lost.");
-    // On a phone, the steps of the explanation come before the next button.
-    for (const part of [".sentence", ".diagram", ".cap", ...(width > 640 ? [".next-btn"] : [])]) {
+    for (const part of [".sentence", ".diagram", ".cap", ".next-btn", ...(width > 640 ? [".reason"] : [])]) {
       const box = await page.locator(part).first().boundingBox();
       expect(box!.y, part).toBeGreaterThanOrEqual(0);
       expect(box!.y + box!.height, part).toBeLessThanOrEqual(height);
@@ -202,10 +201,10 @@ test("playback starts from the beginning, can be paused, and ends on the verdict
 
 test("the “How long can A pause?” animation can be interrupted", async ({ page }) => {
   await open(page, "pause=3");
-  await next(page).click();
+  await howLong(page).click();
   await expect(caption(page)).toHaveText("Less than 4.9 s.");
   await open(page, "pause=3");
-  await next(page).click();
+  await howLong(page).click();
   await page.getByRole("combobox", { name: "Lock service" }).selectOption({ label: "Redis" });
   await page.waitForTimeout(2_500);
   await expect(caption(page)).not.toContainText("Less than");
@@ -238,7 +237,7 @@ test("an invalid duration shows an error and leaves the run unchanged", async ({
   await lease.fill("49h");
   await lease.press("Enter");
   await expect(page.locator("#simulator .sentence").getByRole("alert")).toContainText(
-    "lease: “49h” is not valid. Expected 0.5 to 48h",
+    "lease: “49h” is not valid. Expected 0.5 s to 48 h",
   );
   await expect(lease).toHaveValue("5");
   await open(page, "lease=49h");
@@ -615,3 +614,44 @@ for (let part = 0; part < PARTS; part++) {
     }
   });
 }
+
+test("both handles are there whenever nothing is playing", async ({ page }) => {
+  await open(page);
+  const handles = page.locator(".drag-handle:visible");
+  await page.locator("[data-id=step-2]").click();
+  await expect(handles).toHaveCount(2);
+  await play(page).click();
+  await expect(handles).toHaveCount(0);
+  await page.getByRole("button", { name: "Pause", exact: true }).click();
+  await handles.last().press("ArrowRight");
+  await expect(page).toHaveURL(/pause=8\.25$/);
+});
+
+for (const scenario of ["pause", "check-pause", "partition", "outage", "delay", "overrun"])
+  test(`in the scenario ${scenario}, a handle that is dragged to 0 stays, and keeps the focus`, async ({ page }) => {
+    await open(page, `scenario=${scenario}`);
+    const handle = page.getByRole("slider", { name: "Duration of the fault" });
+    await handle.hover();
+    await page.mouse.down();
+    await page.mouse.move(0, 300);
+    await page.mouse.up();
+    await expect(page).toHaveURL(/pause=0$/);
+    await expect(handle).toBeFocused();
+    await page.keyboard.press("ArrowRight");
+    await expect(page).toHaveURL(/pause=0\.25$/);
+  });
+
+test("on a laptop, Tools follows the tabs in the tab order", async ({ page }) => {
+  await open(page);
+  await page.locator(".experiments a").last().press("Tab");
+  await expect(page.getByRole("button", { name: "Tools", exact: true })).toBeFocused();
+});
+
+for (const tool of ["Quiz", "Client view"])
+  test(`Escape closes the tool ${tool}`, async ({ page }) => {
+    await open(page);
+    await useTool(page, tool);
+    await expect(caption(page)).not.toHaveText("B’s write is lost.");
+    await page.keyboard.press("Escape");
+    await expect(caption(page)).toHaveText("B’s write is lost.");
+  });

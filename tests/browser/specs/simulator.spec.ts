@@ -239,7 +239,7 @@ test("typing takes effect without rewriting the field, and an invalid end restor
   await page.keyboard.type("2.05");
   await expect(page).toHaveURL(/\?pause=2\.05$/);
   await page.keyboard.type("x\n");
-  await expect(page.getByRole("alert")).toContainText("Using 8.");
+  await expect(page.getByRole("alert")).toContainText("Using 8 s.");
   await expect(page).toHaveURL(/\/locks\/$/);
 });
 

@@ -39,7 +39,7 @@ test("the toggle shows the final state by keyboard, and hides it again @smoke", 
 
 test("the cards follow the URL's time, the steps, the log and the scrubber", async ({ page }) => {
   await openWithCards(page, "t=5.2");
-  await expect(meter(page)).toHaveText("A’s lease has expired lock is still A’s");
+  await expect(meter(page)).toHaveText("A’s lease has expired not yet noticed");
   await page.locator("[data-id=step-1]").click();
   await expect(meter(page)).toHaveText(/A holds the lock 4\.7\ss left/);
   await stepLog(page).getByText("Storage accepts B").click();

@@ -8,6 +8,7 @@ const LARAVEL = "library=laravel&scenario=crash";
 const SIMULATING = "Simulating this run …";
 
 const next = (page: Page) => page.locator("#simulator [data-id=next]");
+const alternative = (page: Page) => page.locator("#simulator [data-id=alternative]");
 
 /** Returns the diagram's pixels and the text below the diagram. */
 const snapshot = (page: Page) =>
@@ -71,16 +72,16 @@ test("the next button shows that it is computing and defers a click until it is 
 test("a deferred click on the next button is discarded if the run changes", async ({ page }) => {
   const unblock = await blockRequests(page, "**/worker.js");
   await open(page, "pause=9");
-  await next(page).click();
+  await alternative(page).click();
   await page.getByRole("combobox", { name: "Lock service" }).selectOption({ label: "ZooKeeper" });
   unblock();
-  await expect(next(page)).toContainText("Protect B’s write");
+  await expect(alternative(page)).toContainText("Protect B’s write");
   await expect(page).not.toHaveURL(/storage=/);
 });
 
 test("clicking the next button retries after a worker failure", async ({ page }) => {
   await page.route("**/worker.js", (route) => route.abort());
-  await open(page, "pause=9");
+  await open(page, "scenario=delay");
   await expect(next(page)).toContainText("click to retry");
   await page.unroute("**/worker.js");
   await next(page).click();
@@ -178,6 +179,6 @@ for (const [host, policy, workers] of [
 
 test("the first page has its next step without starting a worker", async ({ page }) => {
   await open(page);
-  expect(await next(page).textContent()).toContain("Protect B’s write");
+  expect(await alternative(page).textContent()).toContain("Protect B’s write");
   expect(page.workers()).toHaveLength(0);
 });

@@ -22,7 +22,7 @@ use locksim_model::{
     ClientId, Event, EventKind, FaultKind, Property, Setup, StorageCheckKind, Time, Trace,
     WorkloadKind,
 };
-use locksim_params::{Params, Resolved};
+use locksim_params::{Params, PauseMeaning, Resolved};
 pub use progress::ScheduledJob;
 pub(super) use progress::work_overlaps;
 pub use reads::StorageRead;
@@ -165,6 +165,15 @@ impl Run {
     /// Returns a client's first attempt.
     pub fn first_attempt(&self, id: ClientId) -> &ClientAttempt {
         &self.first_attempts[id.index()]
+    }
+
+    /// Returns client A's pause in a scenario that consists of one, if the run reaches it. A pause
+    /// of zero has no event, and gives an empty interval.
+    pub fn scenario_pause(&self) -> Option<Interval> {
+        let attempt = self.first_attempt(ClientId::A);
+        let start = self.trace.causes.fault_starts.first();
+        let from = *start.filter(|_| self.params().pause_meaning() == Some(PauseMeaning::Pause))?;
+        (from < attempt.finished_at).then(|| Interval { from, to: from + self.params().pause })
     }
 
     /// Returns all attempts of all clients, starting with the first attempts.

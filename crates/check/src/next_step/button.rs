@@ -12,7 +12,7 @@ use crate::query::KeySet;
 use crate::text::{describe_change, duration_name};
 
 /// The label of the next-step button.
-#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct ButtonLabel {
     /// The main text: either the expected result or a question.
     pub title: String,

@@ -3,6 +3,7 @@
 
 mod button;
 mod follow_up;
+mod offer;
 mod remedies;
 
 pub use button::{ButtonLabel, button_label};
@@ -10,6 +11,7 @@ pub use follow_up::{FollowUp, FollowUpAction};
 use locksim_analysis::Run;
 use locksim_model::{ClientId, Duration, OutcomeClass, ServiceKind, StorageCheckKind};
 use locksim_params::{Params, Resolved, Scenario, presets};
+pub use offer::{Action, Offer, Stage};
 pub use remedies::{Benefit, RemedyKind};
 
 /// The suggestion that follows a run.

@@ -6,12 +6,12 @@ use locksim_params::{KEYS, Key, Keyword};
 
 /// A set of URL parameters that is as cheap to copy as the query that contains it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct KeySet(u64);
+pub struct KeySet(u128);
 
-const _: () = assert!(KEYS.len() <= u64::BITS as usize);
+const _: () = assert!(KEYS.len() <= u128::BITS as usize);
 
 impl KeySet {
-    fn bit(key: &Key) -> u64 {
+    fn bit(key: &Key) -> u128 {
         KEYS.iter().position(|it| *it == key).map_or(0, |index| 1 << index)
     }
 

@@ -136,7 +136,7 @@ impl ValueKind {
         let text = text.trim();
         let decimal = text.replace(',', ".");
         let value = self.parse(&decimal).ok_or_else(|| {
-            format!("“{}” is not valid. Expected {}.", quotable(text), self.range_text())
+            format!("“{}” is not valid. Expected {}.", quotable(text), self.range_with_units())
         })?;
         match text.split_once(',') {
             Some((whole, rest)) if rest.len() == 3 && !whole.trim_start_matches('0').is_empty() => {
@@ -271,6 +271,22 @@ impl ValueKind {
     /// range.
     pub fn range_text(&self) -> String {
         self.min_max_text().map(|(min, max)| format!("{min} to {max}")).unwrap_or_default()
+    }
+
+    /// Returns a value as a form field shows it, followed by its unit, such as "5 s".
+    pub fn text_with_unit(&self, value: Value) -> String {
+        self.display_text(value) + self.unit_suffix(value)
+    }
+
+    /// Returns the range for the message of a form field, such as "0.5 s to 48 h".
+    fn range_with_units(&self) -> String {
+        let (ValueKind::Seconds(range) | ValueKind::SecondsOr(range, _) | ValueKind::Millis(range)) =
+            self
+        else {
+            return self.range_text();
+        };
+        let text = |bound: &Duration| self.text_with_unit(Value::Duration(*bound));
+        format!("{} to {}", text(range.start()), text(range.end()))
     }
 
     /// Describes the allowed values, as a phrase that can follow "Expected".

@@ -175,7 +175,7 @@ proptest! {
     ) {
         let (present, impossible, exercise) = (quiz.is_some(), analysis.is_some(), (time.as_micros() % 100) as u8);
         let library = LibraryId::ALL.iter().copied().find(|it| embed && it.spec().service == given.service);
-        let view = ViewOptions { embed, theme, time, controls, explanation: embed, quiz, analysis, compare: None, map: present, client_view: embed, present, exercise, impossible };
+        let view = ViewOptions { embed, theme, time, controls, explanation: embed, state: embed, quiz, analysis, compare: None, map: present, client_view: embed, present, exercise, impossible };
         let given = Params { library, ..given };
         let query = Query { params: given, view };
         let (reparsed, notices) = Query::parse(&query.print());

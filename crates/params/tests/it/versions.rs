@@ -49,6 +49,7 @@ const V1_URLS: &[&str] = &[
     "scenario=check-pause&veil=on",
     "exercise=7&service=redis&scenario=normal&impossible=on",
     "controls=storage&explanation=off",
+    "state=on",
     "library=client-go",
     "library=shedlock",
     "library=redisson",

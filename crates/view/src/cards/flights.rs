@@ -11,7 +11,7 @@ use locksim_model::causes::SentWrite;
 use locksim_model::{ClientId, Time};
 
 use super::{Sheet, client};
-use crate::diagram::{Story, TimeAxis, ease};
+use crate::diagram::ease;
 
 /// The duration of a flight that the story does not time, in milliseconds.
 const FLIGHT_MS: f64 = 550.0;
@@ -71,9 +71,10 @@ struct Flight {
 pub struct Flights(Vec<Flight>);
 
 impl Flights {
-    /// Times the reads and writes of a run that [has cards](super::has_cards), for `story` on `axis`.
-    pub fn new(run: &Run, story: &Story, axis: &TimeAxis) -> Flights {
-        let (mut flights, reach) = (Flights::default(), |at| story.ms_to_reach(at, axis));
+    /// Times the reads and writes of a run that [has cards](super::has_cards). `reach` returns the
+    /// playback time of an instant in milliseconds, or infinity if playback stops before it.
+    pub fn new(run: &Run, reach: &dyn Fn(Time) -> f64) -> Flights {
+        let mut flights = Flights::default();
         for read in &run.reads {
             let acquired_at = run.attempt_at(read.client, read.received_at).acquired_at;
             // A copy cannot leave before the file has its lines.
@@ -88,7 +89,7 @@ impl Flights {
             flights.0.push(Flight { playback_ms, start, end: Pose::CLIENT });
         }
         for write in &run.trace.causes.writes {
-            flights.add_write(run, write, &reach);
+            flights.add_write(run, write, reach);
         }
         flights
             .0

@@ -131,11 +131,9 @@ fn meter(service: &ServiceState, setup: &Setup) -> Meter {
                 LeaseState::Unlimited => still(label, "no expiry", 1_000),
                 LeaseState::Remaining(left) => draining(label, left, profile.granted_lease),
                 LeaseState::Suspended => still(label, "timer off", 1_000),
-                LeaseState::Expired => still(
-                    format!("{holder}’s lease has expired"),
-                    &format!("lock is still {holder}’s"),
-                    0,
-                ),
+                LeaseState::Expired => {
+                    still(format!("{holder}’s lease has expired"), "not yet noticed", 0)
+                }
             }
         }
     }

@@ -5,7 +5,7 @@ use std::ops::RangeInclusive;
 use locksim_analysis::Run;
 use locksim_analysis::failure_map::FaultSite;
 use locksim_model::Duration;
-use locksim_params::{Query, Quiz, Resolved, ResolvedQuery};
+use locksim_params::{Controls, Query, Quiz, Resolved, ResolvedQuery, schema};
 
 use crate::diagram::map::Defense;
 
@@ -34,8 +34,22 @@ pub struct Step {
     /// The text above the diagram. It gives every fact that decides the outcome, and is true for
     /// every state of the step's control.
     pub premise: &'static str,
+    /// Whether the step has the state view, in which it plays its conclusion.
+    pub has_state_view: bool,
     /// What the reader does.
     pub activity: Activity,
+}
+
+impl Step {
+    /// Returns `query` with the display options of this step.
+    pub fn configure(&self, mut query: Query) -> Query {
+        query.view.state = self.has_state_view;
+        // The text of any other step is about the pause that its run has.
+        if !matches!(self.activity, Activity::Experiment { control: Control::LivePause, .. }) {
+            query.view.controls = Controls::NONE.with(schema::PAUSE.name, true).unwrap_or_default();
+        }
+        query
+    }
 }
 
 /// A run and what it teaches.
@@ -72,10 +86,10 @@ pub enum Activity {
 pub enum Control {
     /// A switch with this label, which is off at the start and on at the goal.
     Switch(&'static str),
-    /// A slider for the pause, in multiples of [`Control::SLIDER_STEP`]. The goal is a lost update.
-    PauseSlider(RangeInclusive<Duration>),
-    /// A slider like [`Control::PauseSlider`], which starts at a pause that is too long. The goal is
-    /// the longest pause through which client A keeps its lock.
+    /// The main button, with which the reader pauses client A. The goal is a lost update.
+    LivePause,
+    /// A slider for the pause, in multiples of [`Control::SLIDER_STEP`], which starts too long. The
+    /// goal is the longest pause through which client A keeps its lock.
     ToleranceSlider {
         /// The pauses that the reader can select.
         range: RangeInclusive<Duration>,
@@ -150,12 +164,13 @@ impl Activity {
         let Activity::Experiment { control, goal, .. } = self else { return None };
         let goal = *goal.query().run();
         match control {
-            Control::PauseSlider(range) => Some(goal.edit(|params| params.pause = *range.end())),
             // The diagram extends to the end of the lease that A renews after its pause.
             Control::ToleranceSlider { .. } => Some(goal),
-            Control::Switch(_) | Control::Choice(_) | Control::Strip(_) | Control::Map { .. } => {
-                None
-            }
+            Control::Switch(_)
+            | Control::LivePause
+            | Control::Choice(_)
+            | Control::Strip(_)
+            | Control::Map { .. } => None,
         }
     }
 
@@ -167,7 +182,7 @@ impl Activity {
             Control::Switch(_) | Control::ToleranceSlider { .. } | Control::Choice(_) => {
                 run.resolved != goal
             }
-            Control::PauseSlider(_) | Control::Strip(_) => run.overwritten_clients().is_empty(),
+            Control::LivePause | Control::Strip(_) => run.overwritten_clients().is_empty(),
             Control::Map { .. } => Defense::ALL.iter().any(|defense| {
                 let baseline = goal.params().lease;
                 defense.is_on(&run.resolved, baseline) != defense.is_on(&goal, baseline)

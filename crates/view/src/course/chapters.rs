@@ -49,20 +49,22 @@ const DELAYED_WRITE: &str = "service=redis&scenario=delay&work=2";
 const FENCING_GAP: &str = "storage=fencing&pause=4.5&pause-at=write&renew=off&work=2";
 const LATE_TIMER: &str = "workload=cron&scenario=late&lease=30&pause=2";
 
+const LATE_TIMER_WITH_REDIS: &str = "service=redis&workload=cron&scenario=late&pause=2";
+
 const BEFORE_CHOICE: &str = "Nothing fails in this run. Your choice will be tested with a fault.";
 
 // The best protection in each of the closing choices.
 const REPORT_WITH_REDIS: Example = Example {
-    query_string: "service=redis&workload=cron&scenario=failover&work=3&every=10&starts=0,2",
-    takeaway: "This duplicate is acceptable, because a second report harms nobody. Redis with a lease is enough for a lock that is only for efficiency.",
+    query_string: LATE_TIMER_WITH_REDIS,
+    takeaway: "B’s timer fires late. This duplicate is acceptable, because it harms nobody. Redis with a lease is enough for a lock that is only for efficiency.",
 };
 const BALANCE_WITH_COMPARE_AND_SET: Example = Example {
     query_string: "storage=conditional&pause=4.5&pause-at=write&renew=off&retry-work=on&work=2",
     takeaway: "Compare-and-set keeps both deposits, however long A pauses. Here A’s write arrives first, so B retries.",
 };
 const INVOICE_WITH_KEY: Example = Example {
-    query_string: "service=redis&workload=cron&scenario=failover&storage=idempotent&work=3&every=10&starts=0,2",
-    takeaway: "An idempotency key works even though Redis loses the lock in a failover. Both clients send the email, and the receiver drops the second.",
+    query_string: "service=redis&workload=cron&scenario=late&storage=idempotent&pause=2",
+    takeaway: "An idempotency key works whatever the lock does. B’s timer fires late, so both clients send the email, but the receiver drops the second.",
 };
 
 /// All chapters, in order.
@@ -74,6 +76,7 @@ pub static CHAPTERS: &[Chapter] = &[
             id: "lock",
             title: "A mutex between machines",
             premise: "Clients A and B run on different machines. Each reads a file, adds a line, and writes it back. They share no memory, so they ask a lock service: a server, here Redis, that grants the lock to one client at a time.",
+            has_state_view: false,
             activity: Activity::Observation(Example {
                 query_string: "service=redis&scenario=normal&lease=none&work=2",
                 takeaway: "Time runs from left to right. Client B waits until A releases the lock, so it reads A’s line and adds its own.",
@@ -90,6 +93,7 @@ pub static CHAPTERS: &[Chapter] = &[
                 id: "crash",
                 title: "The holder crashes",
                 premise: "Redis keeps this lock until its holder releases it. Client A acquires it, and crashes before it has written anything. Client B keeps asking for the lock, and writes only if it acquires it.",
+                has_state_view: false,
                 activity: Activity::Prediction(
                     quiz(QuizSubject::Stored, 340),
                     Example {
@@ -102,6 +106,7 @@ pub static CHAPTERS: &[Chapter] = &[
                 id: "lease",
                 title: "A lock that expires",
                 premise: "The service cannot tell a crashed client from a slow one. So it grants the lock for a limited time, called a lease. Turn on the lease.",
+                has_state_view: false,
                 activity: Activity::Experiment {
                     control: Control::Switch("Lease of 5\u{a0}s"),
                     start: Example {
@@ -124,9 +129,10 @@ pub static CHAPTERS: &[Chapter] = &[
         steps: &[Step {
             id: "pause",
             title: "The holder only pauses",
-            premise: "A process can stop for seconds and then resume, for example during garbage collection. Client A reads the file and pauses, with a 5\u{a0}s lease. Drag the slider to the right until data is lost.",
+            premise: "A process can stop for seconds and then resume, for example during garbage collection. Client A has a 5\u{a0}s lease. Pause A yourself, and resume it late enough that data is lost.",
+            has_state_view: true,
             activity: Activity::Experiment {
-                control: Control::PauseSlider(Duration::from_secs(2)..=Duration::from_secs(9)),
+                control: Control::LivePause,
                 start: Example {
                     query_string: "service=redis&pause=3",
                     takeaway: "Client A resumes and writes before B reads, so the file gets both lines.",
@@ -148,6 +154,7 @@ pub static CHAPTERS: &[Chapter] = &[
                 id: "renewal",
                 title: "Renew the lease",
                 premise: "Slow work is just as dangerous: Client A now works for 8\u{a0}s on a 5\u{a0}s lease, without a pause. A background thread can renew the lease, which restarts its 5\u{a0}s. Turn on renewal.",
+                has_state_view: false,
                 activity: Activity::Experiment {
                     control: Control::Switch("Renewal"),
                     start: Example {
@@ -164,6 +171,7 @@ pub static CHAPTERS: &[Chapter] = &[
                 id: "missed-renewal",
                 title: "Renewal and a longer lease",
                 premise: "The lease is now 10\u{a0}s, renewed every 3.3\u{a0}s. Client A has read the file. Just before the first renewal, its whole process pauses. Drag the slider to the longest pause that the lease survives.",
+                has_state_view: false,
                 activity: Activity::Experiment {
                     control: Control::ToleranceSlider {
                         range: Duration::from_secs(4)..=Duration::from_secs(9),
@@ -183,6 +191,7 @@ pub static CHAPTERS: &[Chapter] = &[
                 id: "check",
                 title: "Check before writing",
                 premise: "Back to a 5\u{a0}s lease without renewal. Client A now checks its lease just before it writes. First see the run as A does, and then show what really happened.",
+                has_state_view: false,
                 activity: Activity::ClientView(Example {
                     query_string: "service=redis&scenario=check-pause&work=2",
                     takeaway: "Client A paused between the check and the write. However late you put a check, the client can pause right after it.",
@@ -192,6 +201,7 @@ pub static CHAPTERS: &[Chapter] = &[
                 id: "delay",
                 title: "No pause, but a slow network",
                 premise: "Client A sends its write well within its lease, but the network delays it for 8\u{a0}s. The 5\u{a0}s lease is not renewed. Client B needs 2\u{a0}s once it has the lock, and each write replaces the whole file.",
+                has_state_view: false,
                 activity: Activity::Prediction(
                     quiz(QuizSubject::Stored, 3_000),
                     Example {
@@ -212,6 +222,7 @@ pub static CHAPTERS: &[Chapter] = &[
                 id: "fencing",
                 title: "Fencing tokens",
                 premise: "Another lock service, etcd, numbers its grants: A gets 33 and B gets 34. With fencing, each write carries this token, and storage rejects one below the highest it has seen. Client A pauses for 8\u{a0}s. Turn on fencing.",
+                has_state_view: true,
                 activity: Activity::Experiment {
                     control: Control::Switch("Fencing"),
                     start: Example {
@@ -220,7 +231,7 @@ pub static CHAPTERS: &[Chapter] = &[
                     },
                     goal: Example {
                         query_string: "storage=fencing&pause-at=write&renew=off&work=2",
-                        takeaway: "Storage has seen 34, so it rejects 33, and A knows that it must retry. etcd, ZooKeeper, Consul and Chubby provide tokens. A plain Redis lock has none.",
+                        takeaway: "Even with fencing, both clients believed that they held the lock. But storage had seen 34, so it rejected 33. A plain Redis lock has no such token.",
                     },
                 },
             },
@@ -228,6 +239,7 @@ pub static CHAPTERS: &[Chapter] = &[
                 id: "gap",
                 title: "Fencing and a shorter pause",
                 premise: "Storage still checks the token of each write, but A pauses for only 4.5\u{a0}s, after 2\u{a0}s of work. Both clients have read the empty file. Client A writes first, with token 33, and B writes a second later, with 34.",
+                has_state_view: true,
                 activity: Activity::Prediction(
                     quiz(QuizSubject::Stored, 6_000),
                     Example {
@@ -240,6 +252,7 @@ pub static CHAPTERS: &[Chapter] = &[
                 id: "strip",
                 title: "Every pause in one strip",
                 premise: "With fencing, a long pause is safe, but a shorter one may not be. Each point of this strip is a whole run, with longer pauses to the right. Its color is the outcome. Select a point in the red band.",
+                has_state_view: false,
                 activity: Activity::Experiment {
                     control: Control::Strip(FaultSite::PauseAfter(Statement::Work)),
                     start: Example {
@@ -256,6 +269,7 @@ pub static CHAPTERS: &[Chapter] = &[
                 id: "read-tokens",
                 title: "Close the gap",
                 premise: "This is a run from the red band, in which A’s write is lost. Storage would learn of the new holder sooner if clients also sent their token when they read. Turn on the token on reads.",
+                has_state_view: false,
                 activity: Activity::Experiment {
                     control: Control::Switch("Token on reads"),
                     start: Example {
@@ -272,6 +286,7 @@ pub static CHAPTERS: &[Chapter] = &[
                 id: "compare-and-set",
                 title: "A check without tokens",
                 premise: "Back to the delayed write with Redis, which has no tokens. With compare-and-set (CAS), each write names the version that its client read, and storage rejects it if the file has changed since. Turn on compare-and-set.",
+                has_state_view: false,
                 activity: Activity::Experiment {
                     control: Control::Switch("Compare-and-set"),
                     start: Example {
@@ -296,6 +311,7 @@ pub static CHAPTERS: &[Chapter] = &[
                 id: "redis-failover",
                 title: "Redis fails over",
                 premise: "Storage checks nothing again. Redis replies first, and copies a lock to its replica later. It grants A the lock and crashes before copying it. The replica takes over, and B requests the lock while A works.",
+                has_state_view: false,
                 activity: Activity::Observation(Example {
                     query_string: "service=redis&scenario=failover&work=2",
                     takeaway: "The replica had never heard of A’s lock, so it granted the lock to B. No client paused, and no lease expired.",
@@ -305,6 +321,7 @@ pub static CHAPTERS: &[Chapter] = &[
                 id: "etcd-failover",
                 title: "etcd fails over",
                 premise: "etcd replies only after a majority of its servers have stored the lock. It grants A the lock, and its leader crashes. A majority elects a new one. Client B requests the lock while A works for 2\u{a0}s on a 5\u{a0}s lease.",
+                has_state_view: false,
                 activity: Activity::Prediction(
                     quiz(QuizSubject::Loss, 200),
                     Example {
@@ -317,8 +334,9 @@ pub static CHAPTERS: &[Chapter] = &[
                 id: "redlock",
                 title: "Redlock and a clock jump",
                 premise: "With Redlock, a client holds the lock if it sets a key on three of five independent Redis servers. Here the clock on server 3 jumps ahead, which expires A’s key there. Turn on the network partition.",
+                has_state_view: true,
                 activity: Activity::Experiment {
-                    control: Control::Switch("Partition: A cannot reach servers 4 and 5"),
+                    control: Control::Switch("Partition A from servers 4, 5"),
                     start: Example {
                         query_string: "service=redlock&scenario=custom&faults=jump:redis3:acquired:6",
                         takeaway: "Client A set all five keys, and one jump takes away only one. Four are still a majority, so B waits.",
@@ -341,6 +359,7 @@ pub static CHAPTERS: &[Chapter] = &[
                 id: "job",
                 title: "A scheduled job",
                 premise: "Both clients schedule a job every minute: acquire the lock, send an email, and release the lock, all within a second. A client skips the job if the lock is taken. Nothing fails, but B’s timer fires 2\u{a0}s late.",
+                has_state_view: false,
                 activity: Activity::Prediction(
                     quiz(QuizSubject::Stored, 500),
                     Example {
@@ -353,6 +372,7 @@ pub static CHAPTERS: &[Chapter] = &[
                 id: "idempotency",
                 title: "Send it only once",
                 premise: "Fencing cannot help, because both clients held the lock in turn. But many email and payment APIs accept an idempotency key, such as the job’s ID, and drop a request whose key they have seen. Turn on the key.",
+                has_state_view: false,
                 activity: Activity::Experiment {
                     control: Control::Switch("Idempotency key"),
                     start: Example {
@@ -376,14 +396,15 @@ pub static CHAPTERS: &[Chapter] = &[
             Step {
                 id: "report",
                 title: "Protect a report",
-                premise: "A scheduled job emails a status report to your team, and a rare second copy does no harm. You already run Redis. Choose the cheapest lock that is good enough.",
+                premise: "A scheduled job emails a status report to your team, and a second copy does no harm. You already run Redis. Choose the cheapest lock that is good enough.",
+                has_state_view: false,
                 activity: Activity::Experiment {
                     control: Control::Choice(&[
                         Protection {
                             label: "etcd",
                             example: Example {
-                                query_string: "workload=cron&scenario=failover&work=3&every=10&starts=0,2",
-                                takeaway: "etcd is more than you need. It keeps the lock in a failover, but you would run another cluster to prevent a harmless duplicate.",
+                                query_string: "workload=cron&scenario=late&pause=2",
+                                takeaway: "etcd is more than you need. You would run another cluster, and a late timer still sends a second report.",
                             },
                         },
                         Protection {
@@ -396,7 +417,7 @@ pub static CHAPTERS: &[Chapter] = &[
                         Protection { label: "Redis with a lease", example: REPORT_WITH_REDIS },
                     ]),
                     start: Example {
-                        query_string: "service=redis&workload=cron&scenario=normal&work=3&every=10&starts=0,2",
+                        query_string: "service=redis&workload=cron&scenario=normal",
                         takeaway: BEFORE_CHOICE,
                     },
                     goal: REPORT_WITH_REDIS,
@@ -406,6 +427,7 @@ pub static CHAPTERS: &[Chapter] = &[
                 id: "balance",
                 title: "Protect a balance",
                 premise: "An account is a file with one line for each deposit, and its balance is their sum. The lock is in etcd. Choose the protection that never loses a deposit, however long a client pauses.",
+                has_state_view: false,
                 activity: Activity::Experiment {
                     control: Control::Choice(&[
                         Protection {
@@ -438,13 +460,14 @@ pub static CHAPTERS: &[Chapter] = &[
                 id: "payment",
                 title: "Protect an invoice",
                 premise: "A scheduled job emails an invoice, and a customer who gets two pays twice. The lock is in Redis. Choose the protection with which the email never arrives twice.",
+                has_state_view: false,
                 activity: Activity::Experiment {
                     control: Control::Choice(&[
                         Protection {
                             label: "Longer lease",
                             example: Example {
-                                query_string: "service=redis&workload=cron&scenario=failover&lease=30&work=3&every=10&starts=0,2",
-                                takeaway: "A longer lease does not help if Redis loses the lock in a failover. Both clients send the email, so the customer gets two invoices.",
+                                query_string: "service=redis&workload=cron&scenario=late&lease=30&pause=2",
+                                takeaway: "A longer lease does not help, because A releases the lock when it is done. B’s timer fires after that, so the customer gets two invoices.",
                             },
                         },
                         Protection { label: "Idempotency key", example: INVOICE_WITH_KEY },
@@ -457,7 +480,7 @@ pub static CHAPTERS: &[Chapter] = &[
                         },
                     ]),
                     start: Example {
-                        query_string: "service=redis&workload=cron&scenario=normal&work=3&every=10&starts=0,2",
+                        query_string: "service=redis&workload=cron&scenario=normal",
                         takeaway: BEFORE_CHOICE,
                     },
                     goal: INVOICE_WITH_KEY,
@@ -467,6 +490,7 @@ pub static CHAPTERS: &[Chapter] = &[
                 id: "summary",
                 title: "Which lock do you need?",
                 premise: "Ask what it costs if two clients do the work.",
+                has_state_view: false,
                 activity: Activity::Summary,
             },
         ],
@@ -480,6 +504,7 @@ pub static CHAPTERS: &[Chapter] = &[
             id: "map",
             title: "Remove all the red",
             premise: "The failure map shows A’s code, with a strip for a pause after each line. Turn on the fewest defenses that remove all the red.",
+            has_state_view: false,
             activity: Activity::Experiment {
                 control: Control::Map {
                     redundant: "No red is left, but you can do it with fewer defenses.",
@@ -505,6 +530,7 @@ pub static CHAPTERS: &[Chapter] = &[
                 id: "leader",
                 title: "A leader and an outage",
                 premise: "A leader holds the lock and keeps working, while a standby waits. It steps down if its renewals fail until a deadline. The lease is 15\u{a0}s, and etcd is down for 8\u{a0}s. Turn on the longer deadline.",
+                has_state_view: false,
                 activity: Activity::Experiment {
                     control: Control::Switch("Deadline of 10\u{a0}s instead of 2\u{a0}s"),
                     start: Example {
@@ -521,6 +547,7 @@ pub static CHAPTERS: &[Chapter] = &[
                 id: "failover-time",
                 title: "The cost of a long lease",
                 premise: "A longer lease would allow an even longer deadline. But this time the leader crashes, and the standby has to take over.",
+                has_state_view: false,
                 activity: Activity::Observation(Example {
                     query_string: "workload=leader&scenario=crash&lease=15",
                     takeaway: "After a crash, there is no leader until the lease expires. A longer lease means a longer failover time.",

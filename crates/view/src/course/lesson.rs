@@ -102,6 +102,12 @@ impl LessonPosition {
         self.path().take_while(|other| *other != self).count() + 1
     }
 
+    /// Returns the counter, such as "4 of 22".
+    pub fn counter(self) -> String {
+        let name = if self.chapter_number().is_some() { "" } else { "Extra " };
+        format!("{name}{} of {}", self.number(), self.path().count())
+    }
+
     /// Returns the next step. An optional chapter leads back to the summary, which has none.
     pub fn next(self) -> Option<LessonPosition> {
         self.path().nth(self.number()).or_else(|| self.branch_point())

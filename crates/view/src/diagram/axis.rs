@@ -88,6 +88,11 @@ impl TimeAxis {
         }
     }
 
+    /// Creates an axis without breaks for a run that ends at `end`.
+    pub fn linear(end: Time, width: f64) -> TimeAxis {
+        TimeAxis::with_breaks(&[], usable_width(width) / seconds(end), width)
+    }
+
     /// Returns this axis with room for the messages within `span`, if it has too little.
     fn magnifying(self, span: Interval) -> TimeAxis {
         let width = (self.width * 0.18).min(150.0);

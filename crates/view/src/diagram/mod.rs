@@ -7,6 +7,7 @@
 mod axis;
 mod collision;
 mod geometry;
+pub mod live;
 pub mod map;
 mod metrics;
 mod paint;

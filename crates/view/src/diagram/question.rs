@@ -32,15 +32,9 @@ impl Question {
             label: token_or_version(&write, run.setup()),
         };
         let playhead = Playhead {
-            now: puzzle.now,
-            pending_event: None,
-            keyframe: 0,
-            caption: prompt_text(puzzle.prompt),
-            is_intro: false,
-            describes_loss: false,
             message: puzzle.in_flight_write.map(|write| (message(write), 0.78)),
-            impact_progress: 1.0,
             mask: Some(AnswerMask { subject: puzzle.subject, from: puzzle.hidden_from }),
+            ..Playhead::new(puzzle.now, prompt_text(puzzle.prompt))
         };
         let redacted_run = match puzzle.subject {
             QuizSubject::Stored | QuizSubject::Loss => run.clone(),

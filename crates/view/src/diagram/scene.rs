@@ -41,6 +41,7 @@ pub struct Scene {
     pub compared: Option<ComparedRun>,
     /// Where the scene is displayed.
     pub placement: Placement,
+    has_state_view: bool,
 }
 
 /// The parts of a query that determine its scene.
@@ -54,6 +55,8 @@ pub struct SceneSpec {
     pub is_client_view: bool,
     /// Whether a figure shows more of the verdict than its headline.
     pub has_explanation: bool,
+    /// Whether a figure has the state view, whose cards need the height of the page's diagram.
+    pub has_state_view: bool,
 }
 
 impl SceneSpec {
@@ -67,6 +70,7 @@ impl SceneSpec {
             compared: other.copied(),
             is_client_view,
             has_explanation: query.view.explanation,
+            has_state_view: query.view.state && !query.view.present,
         }
     }
 
@@ -223,7 +227,14 @@ impl Scene {
         if placement == Placement::Embedded && !spec.has_explanation {
             verdict.remove_explanation();
         }
-        Scene { story: OnceLock::new(), run, verdict, compared, placement }
+        Scene {
+            story: OnceLock::new(),
+            run,
+            verdict,
+            compared,
+            placement,
+            has_state_view: spec.has_state_view,
+        }
     }
 
     /// Returns the [`Story`] that animates the run.
@@ -248,6 +259,9 @@ impl Scene {
                 } else {
                     roomy.layout
                 }
+            }
+            Placement::Embedded if self.has_state_view && self.compared.is_none() => {
+                Layout::for_page(width)
             }
             Placement::Page if !self.compared.as_ref().is_some_and(needs_own_diagram) => {
                 Layout::for_page(width)

@@ -30,6 +30,9 @@ const WIDTHS: [f64; 4] = [296.0, Layout::WIDE_MIN_WIDTH, NARROW_MAX_WIDTH + 1.0,
 /// The padding of the page, and the margins of the diagram.
 const SPACING: usize = 22;
 
+/// The height of the state view's toggle, the main button, and another line for a live caption.
+const STATE_CONTROLS: usize = 88;
+
 /// The height of a row of buttons, with its margin.
 const BUTTON_ROW: usize = 52;
 
@@ -166,11 +169,12 @@ impl Figure<'_> {
     fn tools(&self) -> usize {
         let view = self.query.view;
         let next = if view.controls.has("next") || view.is_client_view() { 70 } else { 0 };
+        let state = if view.state { STATE_CONTROLS } else { 0 };
         let rows = [("tools", 90), ("steps", 40), (name::FAULTS, 40)];
         let toolbar =
             rows.iter().find(|(name, _)| view.controls.has(name)).map_or(0, |(_, height)| *height);
         let map = if self.query.shows_map() { map_height(self.query.run().setup()) } else { 0 };
-        next + toolbar + map
+        next + state + toolbar + map
     }
 }
 

@@ -29,6 +29,8 @@ pub struct EmbedOptions {
     pub question: Option<QuizSubject>,
     /// Whether the figure explains its headline.
     pub has_explanation: bool,
+    /// Whether the figure has the state view, and lets the reader pause client A.
+    pub has_state_view: bool,
     /// Whether to add fencing tokens to the run's reads.
     pub fences_reads: bool,
     /// The figure title. If it is empty, the title is derived from the run.
@@ -121,6 +123,7 @@ impl EmbedOptions {
             editable: EditScope::Numbers,
             question: None,
             has_explanation: true,
+            has_state_view: false,
             fences_reads: false,
             title: String::new(),
         }
@@ -137,6 +140,7 @@ impl EmbedOptions {
             quiz,
             analysis: None,
             explanation: self.has_explanation,
+            state: self.has_state_view,
             ..run.view
         };
         let params =

@@ -12,6 +12,7 @@ mod faults;
 pub mod labels;
 pub mod library;
 pub mod limits;
+pub(crate) mod live;
 mod log;
 pub mod map;
 mod names;

@@ -37,6 +37,9 @@ pub fn premise(setup: &Setup) -> String {
         (true, true) => "a lease (a lock that expires)",
     };
     match setup.workload.kind() {
+        WorkloadKind::Update if setup.profile().expires() => {
+            "Clients take turns editing a file. Their lock is a lease: it expires, so a crashed client cannot keep it.".into()
+        }
         WorkloadKind::Update => {
             format!(
                 "Clients take turns with {lock}. Each reads a file, adds a line, and writes it back."

@@ -211,7 +211,8 @@ fn final_cards_say_only_what_has_happened() {
 /// Returns the movements of the flying copies, as in "A up".
 fn movements(query: &str) -> Vec<String> {
     let scene = Scene::new(resolve_query(query));
-    let flights = Flights::new(&scene.run, scene.story(), &scene.axis(1_080.0));
+    let axis = scene.axis(1_080.0);
+    let flights = Flights::new(&scene.run, &|at| scene.story().ms_to_reach(at, &axis));
     let mut movements: Vec<Option<String>> = (0..scene.story().duration_ms as u32 / 40)
         .map(|frame| {
             let [before, after] =

@@ -25,6 +25,7 @@ fn customized(host: Host) -> (Query, EmbedOptions) {
     let run =
         run("service=redis&scenario=custom&faults=pause:A:work~0.25:8,crash:redis1:4:2&t=6.5");
     let options = EmbedOptions {
+        has_state_view: true,
         host,
         package: None,
         theme: ThemeChoice::Dark,
@@ -101,18 +102,18 @@ fn readme_snippet_uses_animation_unless_quiz_is_set() {
 fn snippet_includes_every_option() {
     let (run, options) = customized(Host::Iframe);
     let query = "service=redis&amp;scenario=custom&amp;faults=pause:A:work~0.25:8,crash:redis1:4:2\
-                &amp;t=6.5&amp;theme=dark&amp;controls=none&amp;explanation=off&amp;quiz=holder";
+                &amp;t=6.5&amp;theme=dark&amp;controls=none&amp;explanation=off&amp;state=on&amp;quiz=holder";
     assert_eq!(
         snippet(SITE, &run, &options),
         format!(
             "<iframe src=\"https://your.host/locks/v1/?{query}\" title=\"Who has it?\" name=\"Who has it?\"\n  \
-             width=\"100%\" height=\"500\" style=\"border: 0\" loading=\"lazy\"></iframe>\n"
+             width=\"100%\" height=\"610\" style=\"border: 0\" loading=\"lazy\"></iframe>\n"
         )
     );
     let element = snippet(SITE, &run, &EmbedOptions { host: Host::Html, ..options });
     let attributes = "service=\"redis\" scenario=\"custom\" \
                       faults=\"pause:A:work~0.25:8,crash:redis1:4:2\" t=\"6.5\" theme=\"dark\" \
-                      controls=\"none\" explanation=\"off\" quiz=\"holder\" title=\"Who has it?\" ";
+                      controls=\"none\" explanation=\"off\" state=\"on\" quiz=\"holder\" title=\"Who has it?\" ";
     assert!(element.contains(attributes), "{element}");
 }
 

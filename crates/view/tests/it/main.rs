@@ -5,5 +5,6 @@ mod course;
 mod diagram;
 mod embedding;
 mod exports;
+mod live;
 mod support;
 mod text;

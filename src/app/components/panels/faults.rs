@@ -280,9 +280,11 @@ fn SecondsInput(
         let (min, max) = range();
         match ValueKind::Seconds(min..=max).parse_user_input(&input.value()) {
             Ok(value) => value.duration().into_iter().for_each(&enter),
-            Err(error) => {
-                editor.errors.set(vec![format!("{label}: {error} Using {}.", untrack(printed))])
-            }
+            Err(error) => editor.errors.set(vec![format!(
+                "{label}: {error} Using {}{}.",
+                untrack(printed),
+                untrack(unit)
+            )]),
         }
         input.set_value(&untrack(printed));
     };

@@ -45,7 +45,9 @@ pub fn Canvas(
             );
         };
         match is_printing.get() {
-            true if mode.get().is_asking() => paint(&timeline.frame().diagram, Theme::Light),
+            true if mode.get().is_asking() || mode.get().is_live() => {
+                paint(&timeline.frame().diagram, Theme::Light)
+            }
             true => {
                 let width =
                     if url.place() == Placement::Sidebar { timeline.width() } else { PRINT_WIDTH };
@@ -61,8 +63,13 @@ pub fn Canvas(
     });
     // The description narrates the whole run, which should not delay the first page's controls.
     let is_described = browser::after_next_paint(url.place() == Placement::Page);
-    let label =
-        move || if is_described.get() { text_alternative(run, quiz) } else { "Timeline".into() };
+    let label = move || {
+        if is_described.get() && !mode.get().is_live() {
+            text_alternative(run, quiz)
+        } else {
+            "Timeline".into()
+        }
+    };
     view! { <canvas node_ref=canvas role="img" aria-label=label></canvas> }
 }
 

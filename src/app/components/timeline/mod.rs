@@ -51,7 +51,7 @@ pub fn Timeline() -> impl IntoView {
     });
     let can_scrub = Memo::new(move |_| {
         let mode = mode.get();
-        mode.is_in_playback() && !mode.is_asking() && !mode.is_presenting()
+        mode.is_in_playback() && !mode.is_asking() && !mode.is_live() && !mode.is_presenting()
     });
     let class = move || match &timeline.frame().playhead {
         Some(playhead) if playhead.impact_progress > 0.0 && playhead.impact_progress < 1.0 => {
@@ -63,7 +63,7 @@ pub fn Timeline() -> impl IntoView {
         _ => "diagram",
     };
     view! {
-        <div class=class aria-busy=move || run.is_pending().then_some("true") node_ref=stage>
+        <div class=class aria-busy=move || (run.is_pending() && !timeline.is_live()).then_some("true") node_ref=stage>
             {if cfg!(not(feature = "ssr")) {
                 Either::Left(view! { <Canvas zoom /> })
             } else {

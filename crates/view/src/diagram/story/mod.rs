@@ -5,6 +5,7 @@
 mod keyframes;
 mod timing;
 
+pub(super) use keyframes::select_keyframes;
 use locksim_analysis::Run;
 use locksim_model::{ClientId, Time};
 use locksim_params::QuizSubject;
@@ -26,13 +27,13 @@ pub struct Keyframe {
     /// The client involved, if any.
     pub client: Option<ClientId>,
     /// The index of the event, if the caption is about one.
-    event: Option<usize>,
+    pub(super) event: Option<usize>,
     /// The first event that the caption does not cover, if that precedes the next keyframe's.
     pending_event: Option<usize>,
     /// The start of the simulation interval `from..to`, which playback skips while it shows this
     /// keyframe.
     from: Time,
-    to: Time,
+    pub(super) to: Time,
     /// The message to animate while simulation time is stopped.
     message: Option<InFlightMessage>,
     /// The keyframe's importance. If the animation is too long, the least important keyframes are
@@ -123,6 +124,26 @@ pub struct Playhead {
     pub impact_progress: f64,
     /// The region to hide during a quiz.
     pub mask: Option<AnswerMask>,
+    /// Whether the reader has yet to resume client A, so that the rest of the run is undecided.
+    pub is_live: bool,
+}
+
+impl Playhead {
+    /// Creates a playhead that rests at `now`, without a message or an effect.
+    pub(super) fn new(now: Time, caption: String) -> Playhead {
+        Playhead {
+            now,
+            pending_event: None,
+            keyframe: 0,
+            caption,
+            is_intro: false,
+            describes_loss: false,
+            message: None,
+            impact_progress: 1.0,
+            mask: None,
+            is_live: false,
+        }
+    }
 }
 
 /// The region of a diagram that is hidden because it shows the quiz answer.
@@ -169,15 +190,10 @@ impl Story {
             axis.time(from + (to - from) * progress)
         };
         let at = |now: Time| Playhead {
-            now,
-            pending_event: None,
             keyframe: index,
-            caption: keyframe.caption.clone(),
             is_intro: keyframe.kind == KeyframeKind::Intro,
             describes_loss: keyframe.kind == KeyframeKind::Loss,
-            message: None,
-            impact_progress: 1.0,
-            mask: None,
+            ..Playhead::new(now, keyframe.caption.clone())
         };
         if offset_ms < keyframe.advance_ms {
             // Keep the previous caption while advancing to this keyframe.
@@ -258,6 +274,14 @@ impl Story {
     pub fn first_fault_ms(&self) -> f64 {
         let fault = self.keyframes.iter().find(|keyframe| keyframe.kind == KeyframeKind::Fault);
         fault.map_or(0.0, |keyframe| keyframe.start_ms)
+    }
+
+    /// Returns the playback time just before the first lease expires, in milliseconds, or else that
+    /// of the first fault.
+    pub fn before_expiry_ms(&self) -> f64 {
+        let expiry =
+            self.keyframes.iter().find(|keyframe| keyframe.kind == KeyframeKind::LeaseExpiry);
+        expiry.map_or_else(|| self.first_fault_ms(), |keyframe| keyframe.start_ms)
     }
 
     /// Returns the playback time at which the animation reaches simulation time `at`, in

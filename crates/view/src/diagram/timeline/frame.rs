@@ -35,6 +35,12 @@ impl<'a> Frame<'a> {
         self.now().is_none_or(|now| now >= at)
     }
 
+    /// Returns whether the diagram may rely on what happens at `at`. In a live pause, only the past
+    /// is decided.
+    pub fn is_decided(&self, at: Time) -> bool {
+        self.options.playhead.is_none_or(|playhead| !playhead.is_live || at <= playhead.now)
+    }
+
     /// Returns the x coordinate of a time.
     pub fn x(&self, at: Time) -> f64 {
         self.left + self.axis.x(at)

@@ -84,11 +84,15 @@ fn fault_handle(run: &Run) -> Option<Handle> {
     let fault = |from: Option<Time>, at: Option<Time>| {
         from.zip(at).map(|(from, at)| Handle { kind: HandleKind::Pause, from, at })
     };
-    let first_pause = a.pauses.first();
     // Custom scenarios use the fault editor's handles instead.
     match params.pause_meaning().filter(|_| params.scenario != Scenario::Custom) {
         Some(PauseMeaning::Pause) => {
-            fault(first_pause.map(|pause| pause.from), first_pause.map(|pause| pause.to))
+            let pause = run.scenario_pause()?;
+            fault(Some(pause.from), Some(pause.to))
+        }
+        Some(PauseMeaning::Partition | PauseMeaning::Outage) if params.pause.is_zero() => {
+            let start = run.trace.causes.fault_starts.first().copied();
+            fault(start, start)
         }
         Some(PauseMeaning::Partition) => {
             let partition = a.first_full_partition().filter(|partition| partition.span.to != NEVER);

@@ -37,9 +37,10 @@ pub fn late_timer(skew: Duration) -> LabelVariants {
     ]
 }
 
-/// Labels a paused client.
-pub fn paused_client(duration: Duration) -> LabelVariants {
-    vec![format!("paused for {}", format_duration(duration)), "paused".into(), "pause".into()]
+/// Labels a paused client, with the duration if that is known.
+pub fn paused_client(duration: Option<Duration>) -> LabelVariants {
+    let timed = duration.map(|duration| format!("paused for {}", format_duration(duration)));
+    timed.into_iter().chain(label_variants(["paused", "pause"])).collect()
 }
 
 /// Labels what a client is doing while it holds the lock.
@@ -157,7 +158,7 @@ pub fn abort(run: &Run, client: &ClientAttempt, reason: AbortReason) -> LabelVar
 pub fn drag_hint(meaning: Option<PauseMeaning>) -> LabelVariants {
     let specific =
         (meaning == Some(PauseMeaning::Pause)).then(|| "drag to change the pause".into());
-    specific.into_iter().chain(label_variants(["drag to change"])).collect()
+    specific.into_iter().chain(label_variants(["drag to change", "drag"])).collect()
 }
 
 /// Labels a client whose work hangs.

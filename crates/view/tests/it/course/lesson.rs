@@ -4,10 +4,12 @@ use locksim_analysis::Run;
 use locksim_analysis::explanation::Tone;
 use locksim_analysis::failure_map::{DataOutcome, FailureMap};
 use locksim_analysis::quiz::{Answer, QuizQuestion};
+use locksim_analysis::snapshot::{Belief, Snapshot};
 use locksim_model::{ClientId, Duration, ServiceKind, Time};
 use locksim_params::{Keyword as _, Query, Quiz, QuizSubject, Resolved, Scenario, ThemeChoice};
 use locksim_test_support::{any_setups, query_string, run_query, sample, sweep};
 use locksim_view::course::{Activity, Control, LessonPosition, LessonQuery, grade_prediction};
+use locksim_view::diagram::live::{LivePause, stand_in};
 use locksim_view::diagram::map::Defense;
 use locksim_view::diagram::{
     DrawOptions, HandleKind, Layout, Placement, Question, Scene, SceneOptions, Shape, Story, axis,
@@ -40,7 +42,16 @@ fn reachable_runs(activity: &Activity) -> Vec<Resolved> {
     let start = *start.query().run();
     match control {
         Control::Switch(_) => vec![start, *goal.query().run()],
-        Control::PauseSlider(range) | Control::ToleranceSlider { range, .. } => (0..)
+        Control::LivePause => {
+            let live = LivePause::new(&Run::of(&stand_in(&start))).expect("the run has a pause");
+            (1..)
+                .map(|tenths| Duration::from_millis(100) * tenths)
+                .take_while(|pause| *pause <= live.pause_at(live.duration_ms))
+                .chain([goal.query().params.pause])
+                .map(|pause| start.edit(|params| params.pause = pause))
+                .collect()
+        }
+        Control::ToleranceSlider { range, .. } => (0..)
             .map(|steps| *range.start() + Control::SLIDER_STEP * steps)
             .take_while(|pause| range.contains(pause))
             .map(|pause| start.edit(|params| params.pause = pause))
@@ -157,7 +168,7 @@ fn examples_are_canonical_and_have_verdicts_that_their_text_describes() {
         "redlock: Nothing is lost. A’s write is lost.",
         "job: The email is sent twice.",
         "idempotency: The email is sent twice. Each email arrives once.",
-        "report: Each email arrives once. Each email arrives once. The job never runs again. \
+        "report: Each email arrives once. The email is sent twice. The job never runs again. \
          The email is sent twice.",
         "balance: Nothing is lost. A’s and B’s writes are safe. A’s write is lost. B’s write is lost.",
         "payment: Each email arrives once. The email is sent twice. Each email arrives once. \
@@ -185,7 +196,7 @@ fn questions_have_varied_answers_and_come_before_any_write() {
 }
 
 #[test]
-fn takeaways_of_slider_and_strip_hold_for_every_pause() {
+fn takeaways_of_live_pause_and_strip_hold_for_every_pause() {
     for id in ["pause", "strip"] {
         for run in reachable_runs(activity(id)).iter().map(Run::of) {
             let writers = writers(&run);
@@ -200,6 +211,14 @@ fn takeaways_of_slider_and_strip_hold_for_every_pause() {
             }
         }
     }
+}
+
+#[test]
+fn with_fencing_both_clients_believe_that_they_hold_the_lock() {
+    let run = final_run("fencing");
+    let clients = Snapshot::of(&run, run.reads[1].received_at).clients;
+    let beliefs: Vec<_> = clients.iter().map(|client| client.belief).collect();
+    assert_eq!(beliefs, [Some(Belief::WronglyHolds), Some(Belief::Holds)]);
 }
 
 #[test]
@@ -276,12 +295,16 @@ fn choices_start_without_fault_and_test_each_protection_with_one() {
 #[test]
 fn choices_are_answered_for_reasons_that_their_text_gives() {
     for (id, label, reasons) in [
-        ("report", "etcd", &["survives the failover"][..]),
+        ("report", "etcd", &["The lock is free, and does not record"][..]),
         ("report", "Redis, no expiry", &["crashes", "The lock never expires"]),
-        ("report", "Redis with a lease", &["has no record of A’s lock"]),
+        ("report", "Redis with a lease", &["The lock is free, and does not record"]),
         ("balance", "Check before writing", &["between that check and its write"]),
-        ("payment", "Longer lease", &["has no record of A’s lock"]),
-        ("payment", "Idempotency key", &["has no record of A’s lock", "drops B’s email"]),
+        ("payment", "Longer lease", &["The lock is free, and does not record"]),
+        (
+            "payment",
+            "Idempotency key",
+            &["The lock is free, and does not record", "drops B’s email"],
+        ),
         ("payment", "Switch to etcd", &["The lock is free, and does not record"]),
     ] {
         let reason = verdict_of(&chosen_run(id, label)).reason();

@@ -3,6 +3,8 @@
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use locksim_params::{Keyword, Query, QuizSubject, Resolved, ResolvedQuery, ThemeChoice};
+use locksim_view::cards::has_cards;
+use locksim_view::diagram::live::has_pause;
 use locksim_view::embed::{
     EditScope, EmbedOptions, Host, fencing_gap_warning, figure_height, figure_url, question_name,
     single_file, site_url, snippet, support_file,
@@ -32,6 +34,7 @@ pub fn Embed(shown: Memo<ResolvedQuery>, choices: RwSignal<EmbedOptions>) -> imp
     // The choices outlive the dialog, but some of them fit only the run that they were made for.
     choices.update(|options| {
         options.fences_reads = false;
+        options.has_state_view &= has_cards(run.setup());
         if !scopes.contains(&options.editable) {
             options.editable = EditScope::Numbers;
         }
@@ -92,6 +95,11 @@ fn FigureOptions(run: Resolved, choices: RwSignal<EmbedOptions>) -> impl IntoVie
         });
     let explanations = [("numbered steps", true), ("only the headline", false)]
         .map(|(name, is_on)| Choice::new(name, move |options| options.has_explanation = is_on));
+    let states = [
+        ("off", false),
+        (if has_pause(&run) { "on, with “Pause A yourself”" } else { "on" }, true),
+    ]
+    .map(|(name, is_on)| Choice::new(name, move |options| options.has_state_view = is_on));
     let themes =
         THEMES.map(|(theme, name)| Choice::new(name, move |options| options.theme = theme));
     let sources = [("this site", None), ("npm, via jsDelivr", PACKAGE)]
@@ -99,6 +107,7 @@ fn FigureOptions(run: Resolved, choices: RwSignal<EmbedOptions>) -> impl IntoVie
     view! {
         <OptionSelect choices label="Readers can change " list=scopes />
         <OptionSelect choices label="Explanation " list=explanations.into() />
+        {has_cards(run.setup()).then(|| view! { <OptionSelect choices label="State view " list=states.into() /> })}
         <OptionSelect choices label="Quiz question " list=questions.collect() />
         <OptionSelect choices label="Theme " list=themes.into() />
         {PACKAGE.filter(|name| !name.is_empty()).map(|_| view! { <OptionSelect choices label="Script from " list=sources.into() /> })}

@@ -1,6 +1,6 @@
 //! Draws the client lanes: what each client does, and what it believes.
 
-use locksim_analysis::run::{ClientAttempt, HolderActivity, Interval, NEVER};
+use locksim_analysis::run::{ClientAttempt, HolderActivity, Interval, NEVER, StaleHolderReason};
 use locksim_model::Time;
 
 use super::client_events::{ABORT_WIDTH, abort, client_events, skip};
@@ -79,7 +79,8 @@ fn wait(frame: &Frame, lane: Lane, client: &ClientAttempt) -> Option<Drawing> {
     if end.since(requested) <= frame.run.setup().max_latency() * 4 {
         return Some(dots);
     }
-    if end == NEVER && frame.run.trace.outcome.waiting.contains(&client.id) {
+    if end == NEVER && frame.is_decided(end) && frame.run.trace.outcome.waiting.contains(&client.id)
+    {
         return Some(dots + blocked(frame, lane.between(from, to)));
     }
     let duration = (frame.has_reached(end) && end != NEVER).then(|| end.since(requested));
@@ -137,7 +138,7 @@ fn pause(frame: &Frame, lane: Lane, client: &ClientAttempt, pause: Interval) -> 
             + hatching(lane.between(from, to), color(Shade::Hatch));
 
     let to = frame.x(pause.to);
-    let texts = labels::paused_client(pause.duration());
+    let texts = labels::paused_client(frame.is_decided(pause.to).then(|| pause.duration()));
     // Leave space for a second label, which says what the client believes.
     let lost = client.lock_lost_at.map_or(to, |lost| frame.x(lost).min(to));
     let end = if lost - from > 100.0 && to - lost > 110.0 { lost } else { to };
@@ -203,7 +204,12 @@ fn activity(frame: &Frame, lane: Lane, client: &ClientAttempt) -> Option<Drawing
 /// Labels what a client believes after it has lost the lock.
 fn belief(frame: &Frame, lane: Lane, client: &ClientAttempt) -> Option<Drawing> {
     let lost = client.lock_lost_at.filter(|_| client.hangs.is_empty())?;
-    let reason = frame.run.stale_holder_reason(client);
+    let reason = match frame.run.stale_holder_reason(client) {
+        StaleHolderReason::IgnoresLoss if !frame.is_decided(client.hold_ended_at) => {
+            StaleHolderReason::Unaware
+        }
+        reason => reason,
+    };
     let texts = labels::stale_holder(reason);
     let (from, to) = (frame.x(lost), frame.x(client.hold_ended_at));
     let large = Label::in_bar(frame, texts, lane.between(from + 3.0, to), ColorRole::Danger)

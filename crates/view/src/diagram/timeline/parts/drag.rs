@@ -11,7 +11,7 @@ use crate::diagram::metrics::text_width;
 use crate::diagram::palette::ColorRole;
 use crate::diagram::shape::{Stroke, Style, Text};
 use crate::diagram::timeline::drawing::{
-    Drawing, Layer, Priority, label, polygon, rect, round_rect, solid, text, vertical,
+    Drawing, Layer, Priority, horizontal, label, polygon, rect, round_rect, solid, text, vertical,
 };
 use crate::diagram::timeline::frame::Frame;
 use crate::diagram::timeline::handles::{Handle, HandleKind, HandlePosition, handles};
@@ -22,9 +22,9 @@ use crate::text::{format_duration, labels};
 /// The font size of a flag's label.
 const FLAG_FONT_SIZE: i32 = 13;
 
-/// Returns the run's handles that the diagram offers. Playback has none.
+/// Returns the run's handles that the diagram offers.
 fn offered_handles(frame: &Frame) -> Vec<Handle> {
-    let mut offered = if frame.now().is_none() { handles(frame.run) } else { Vec::new() };
+    let mut offered = handles(frame.run);
     offered.retain(|handle| frame.options.handles.contains(&handle.kind) && handle.at != NEVER);
     offered
 }
@@ -74,6 +74,10 @@ pub fn drag_handles(frame: &Frame, positions: &[HandlePosition]) -> Drawing {
     }
     for position in positions {
         drawing += grip(frame, position);
+        let is_at_rest = frame.now().is_none() && frame.options.drag.is_none();
+        if position.handle.is_fault() && frame.options.has_drag_hint && is_at_rest {
+            drawing += hint(frame, position, positions);
+        }
     }
     drawing
 }
@@ -97,22 +101,39 @@ fn grip(frame: &Frame, &HandlePosition { handle, x, top, height }: &HandlePositi
             lane.middle() + reach,
             Stroke::new(mark, 2.0),
         );
+    // Ahead of the playhead, a handle has no bar yet to show what it ends.
+    if !frame.has_reached(handle.at) {
+        let from = frame.playhead_x().max(frame.x(handle.from));
+        let stroke = Stroke::new(ColorRole::Border, 1.0).dashed(3.0, 4.0);
+        drawing += horizontal(Layer::Background, from, x, lane.middle(), stroke);
+    }
     if let Some((_, duration)) = dragged {
         let y =
             if handle.kind == HandleKind::Lease { lane.bottom() + 8.0 } else { lane.top - 30.0 };
         drawing += tooltip(frame, x, y, duration);
-    } else if handle.is_fault() && frame.options.has_drag_hint {
-        let texts = labels::drag_hint(frame.run.params().pause_meaning());
-        // The gap below a band has the labels of its lost messages.
-        let y = if frame.lanes.clients.contains(&lane) { lane.below() } else { lane.above() };
-        let anchor = LabelAnchor::Beside(x + 6.0, x + 12.0);
-        let hint = Label::floating(frame, texts, anchor, y, ColorRole::Muted);
-        drawing += label(
-            Priority::Optional,
-            hint.max_offset(30.0).margin(12.0).sized(SMALL_FONT_SIZE).regular(),
-        );
     }
     drawing
+}
+
+/// Says that a handle can be dragged. The hint stays between the nearest grants, whose lines cross
+/// its row, and does not extend below another handle.
+fn hint(frame: &Frame, position: &HandlePosition, all: &[HandlePosition]) -> Drawing {
+    let (x, lane) = (position.x, Lane { top: position.top, height: position.height });
+    let texts = labels::drag_hint(frame.run.params().pause_meaning());
+    // The gap below a band has the labels of its lost messages.
+    let y = if frame.lanes.clients.contains(&lane) { lane.below() } else { lane.above() };
+    let grants = frame.run.tenures.iter().map(|tenure| frame.x(tenure.span.from));
+    let (mut left, mut right) = (frame.left, frame.right);
+    for limit in grants.chain(all.iter().filter(|other| *other != position).map(|other| other.x)) {
+        if limit < x {
+            left = left.max(limit + 8.0);
+        } else {
+            right = right.min(limit - 4.0);
+        }
+    }
+    let anchor = LabelAnchor::Beside(x + 6.0, x + 12.0);
+    let hint = Label::floating(frame, texts, anchor, y, ColorRole::Muted).between(left, right);
+    label(Priority::Optional, hint.max_offset(30.0).margin(6.0).sized(SMALL_FONT_SIZE).regular())
 }
 
 /// Draws the dragged handle's duration.

@@ -85,7 +85,13 @@ pub fn tenure_bar(frame: &Frame, lane: Lane, tenure: &Tenure) -> Drawing {
         return Drawing::default();
     }
     let (left, style) = (frame.x(tenure.span.from), Style::holder(tenure.client));
-    let (expiry, end) = (frame.visible_x(tenure.lease_expired_at), frame.visible_x(tenure.span.to));
+    let end = frame.visible_x(tenure.span.to);
+    // Until the service has removed the lock, its holder may still resume and keep it.
+    let expiry = if frame.is_decided(tenure.span.to) {
+        frame.visible_x(tenure.lease_expired_at)
+    } else {
+        end
+    };
     let mut drawing =
         round_rect(Layer::Bar, lane.between(left, expiry.max(left + 3.0)), 3.0, style);
     if end - expiry > 3.0 {

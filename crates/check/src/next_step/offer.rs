@@ -1,0 +1,140 @@
+//! What the main button and the link beside it do at each stage of a visit.
+
+use super::ButtonLabel;
+
+/// How far the reader has come with the current run.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Stage {
+    /// The whole run is shown, and has not been played.
+    Unplayed,
+    /// The reader has paused client A, and the clock runs.
+    ClockRunning,
+    /// Client A is still paused, and there is nothing more to wait for.
+    ClockStopped,
+    /// The run has a playhead.
+    Playback,
+    /// The reader's pause has ended, and a longer one would have another outcome.
+    ResumedEarly,
+    /// The whole run is shown after its playback.
+    Played,
+    /// Only what client A observes is shown.
+    ClientView,
+    /// A question awaits its answer.
+    Question,
+}
+
+/// What a press does.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Action {
+    /// Starts a live pause.
+    Pause,
+    /// Starts a live pause, after one that was too short.
+    PauseLonger,
+    /// Ends a live pause while its clock runs.
+    ResumeEarly,
+    /// Ends a live pause whose clock has stopped.
+    Resume,
+    /// Ends playback.
+    Skip,
+    /// Leaves the client view.
+    Reveal,
+    /// Does what the run's [`FollowUp`](super::FollowUp) suggests.
+    FollowUp,
+}
+
+impl Action {
+    /// Returns the label, or `None` for a follow-up, which has its own.
+    pub fn label(self) -> Option<ButtonLabel> {
+        let (title, subtitle) = match self {
+            Action::Pause => ("Pause A yourself", "like a long garbage collection"),
+            Action::PauseLonger => ("Pause A again", "and wait longer this time"),
+            Action::ResumeEarly => ("Resume A", "or wait, and see what B does"),
+            Action::Resume => ("Resume A", "it has noticed nothing"),
+            Action::Skip => ("Skip to the end", ""),
+            Action::Reveal => ("Show what really happened", ""),
+            Action::FollowUp => return None,
+        };
+        Some(ButtonLabel::new(title, subtitle))
+    }
+
+    /// Returns whether the main button invites the press. It is quiet while there is more to watch.
+    pub fn is_prominent(self) -> bool {
+        !matches!(self, Action::ResumeEarly | Action::Skip)
+    }
+}
+
+/// The actions that the page offers below the timeline.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Offer {
+    /// The action of the main button.
+    pub main: Option<Action>,
+    /// The action of the link beside it.
+    pub alternative: Option<Action>,
+}
+
+impl Offer {
+    /// Returns the offer at `stage`, among the actions that `is_available` accepts.
+    pub fn at(stage: Stage, is_available: impl Fn(Action) -> bool) -> Offer {
+        let ranking: &[Action] = match stage {
+            Stage::Unplayed => &[Action::Pause, Action::FollowUp],
+            Stage::ClockRunning => &[Action::ResumeEarly],
+            Stage::ClockStopped => &[Action::Resume],
+            Stage::Playback => &[Action::Skip],
+            Stage::ResumedEarly => &[Action::PauseLonger, Action::FollowUp],
+            Stage::Played => &[Action::FollowUp, Action::Pause],
+            Stage::ClientView => &[Action::Reveal],
+            Stage::Question => &[],
+        };
+        let mut available = ranking.iter().copied().filter(|&action| is_available(action));
+        Offer { main: available.next(), alternative: available.next() }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn offer(stage: Stage) -> Offer {
+        Offer::at(stage, |_| true)
+    }
+
+    #[test]
+    fn main_button_is_quiet_exactly_while_there_is_more_to_watch() {
+        for (stage, action, is_prominent) in [
+            (Stage::Unplayed, Action::Pause, true),
+            (Stage::ClockRunning, Action::ResumeEarly, false),
+            (Stage::ClockStopped, Action::Resume, true),
+            (Stage::Playback, Action::Skip, false),
+            (Stage::ResumedEarly, Action::PauseLonger, true),
+            (Stage::Played, Action::FollowUp, true),
+            (Stage::ClientView, Action::Reveal, true),
+        ] {
+            assert_eq!((offer(stage).main, action.is_prominent()), (Some(action), is_prominent));
+        }
+    }
+
+    #[test]
+    fn whole_run_offers_both_the_pause_and_the_follow_up() {
+        assert_eq!(offer(Stage::Unplayed).alternative, Some(Action::FollowUp));
+        assert_eq!(offer(Stage::ResumedEarly).alternative, Some(Action::FollowUp));
+        assert_eq!(offer(Stage::Played).alternative, Some(Action::Pause));
+    }
+
+    #[test]
+    fn only_available_action_gets_the_main_button() {
+        for stage in [Stage::Unplayed, Stage::Played] {
+            for only in [Action::Pause, Action::FollowUp] {
+                let expected = Offer { main: Some(only), alternative: None };
+                assert_eq!(Offer::at(stage, |action| action == only), expected);
+            }
+        }
+    }
+
+    #[test]
+    fn follow_up_is_withheld_while_it_would_give_the_outcome_away() {
+        for stage in [Stage::ClockRunning, Stage::ClockStopped, Stage::ClientView, Stage::Question]
+        {
+            assert_eq!(Offer::at(stage, |action| action == Action::FollowUp).main, None);
+        }
+    }
+}

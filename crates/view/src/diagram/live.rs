@@ -1,0 +1,223 @@
+//! A live pause, which lasts until the reader resumes client A.
+//!
+//! It is one more way to set `pause`. Until the reader's press, the page shows a *stand-in*: the same
+//! run with a pause that outlasts the other clients. A [`Story`](super::Story) cannot pace that,
+//! because it is scaled to a finished run.
+
+use locksim_analysis::Run;
+use locksim_analysis::sort::CompactSort as _;
+use locksim_model::{ClientId, Duration, EventKind, Time};
+use locksim_params::{PauseMeaning, Resolved, ranges};
+
+use super::story::{KeyframeKind, Playhead, select_keyframes};
+use crate::text::live::{self, StopReason};
+
+/// The precision of the pause that a press sets.
+const PAUSE_STEP: Duration = Duration::from_millis(100);
+
+/// The resolution of simulation time.
+const TICK: Duration = Duration::from_micros(1);
+
+/// How long the clock runs if the reader has nothing to wait for.
+const IDLE_DURATION: Duration = Duration::from_secs(3);
+
+/// The playback time in which what is left of the lease drains, in milliseconds.
+const DRAIN_MS: f64 = 4_000.0;
+
+/// The longest playback time of any later wait, such as a lock-delay, in milliseconds.
+const MAX_WAIT_MS: f64 = 2_500.0;
+
+/// The playback time for which a write travels, in milliseconds.
+const WRITE_MS: f64 = 550.0;
+
+/// The least playback time of a caption for each of its bytes, in milliseconds.
+const READING_MS: f64 = 32.0;
+
+/// Returns whether `run` is a single update whose scenario pauses client A.
+pub fn has_pause(run: &Resolved) -> bool {
+    !run.params().workload.repeats() && run.params().pause_meaning() == Some(PauseMeaning::Pause)
+}
+
+/// Returns whether the reader can pause client A: the run [has a pause](has_pause), and reaches it.
+pub fn can_pause(run: &Run) -> bool {
+    has_pause(&run.resolved) && run.scenario_pause().is_some()
+}
+
+/// Returns `run` with a pause in which the other clients can finish, as far as its range allows.
+pub fn stand_in(run: &Resolved) -> Resolved {
+    let setup = run.setup();
+    let expiry = setup.profile().lease().map(|lease| lease + setup.handover_delay());
+    let tenure = setup.max_work_duration() + setup.max_latency() * 10 + IDLE_DURATION;
+    let needed = setup.last_start().since(Time::ZERO)
+        + expiry.unwrap_or_default()
+        + tenure * setup.clients.count().into();
+    // Polls and retries add to that, and the pause should also end beyond the time axis.
+    run.edit(|params| params.pause = (needed * 2).round_up(PAUSE_STEP).min(*ranges::PAUSE.end()))
+}
+
+/// Returns whether the reader has resumed A too early to see what the stand-in shows: `run` loses
+/// nothing, and storage treats its writes differently.
+pub fn is_resumed_early(run: &Run, stand_in: &Run) -> bool {
+    let outcome = |run: &Run| {
+        let rejected = run.rejected_writes.first().map(|rejected| rejected.write.client);
+        (run.accepted_writes.len(), rejected, run.last_lost_update().is_some())
+    };
+    run.last_lost_update().is_none() && outcome(run) != outcome(stand_in)
+}
+
+/// An instant at which the clock changes its pace.
+#[derive(Clone, PartialEq, Debug)]
+struct Cue {
+    at: Time,
+    /// The index of the event, which tells apart cues that share an instant.
+    event: Option<usize>,
+    /// The caption from here on, or `None` to keep the previous one.
+    caption: Option<String>,
+    /// The playback time at which the clock arrives here, in milliseconds.
+    ms: f64,
+}
+
+impl Cue {
+    fn new(at: Time, caption: Option<String>) -> Cue {
+        Cue { at, event: None, caption, ms: 0.0 }
+    }
+}
+
+/// The clock and the captions of a live pause. Playback times are in milliseconds from its start.
+#[derive(Clone, PartialEq, Debug)]
+pub struct LivePause {
+    /// The cues in order of time, from the start of the pause to where the clock stops.
+    cues: Vec<Cue>,
+    /// When the run ends if the reader lets the clock stop. The time axis covers it.
+    pub horizon: Time,
+    /// The playback time at which the clock stops.
+    pub duration_ms: f64,
+}
+
+impl LivePause {
+    /// Paces the run of a [`stand_in`]. Returns `None` if it does not reach its pause.
+    pub fn new(run: &Run) -> Option<LivePause> {
+        let pause = run.scenario_pause()?;
+        let (mut cues, mut expiry) = (Vec::new(), None);
+        for keyframe in select_keyframes(run) {
+            if keyframe.at <= pause.from || keyframe.to >= pause.to {
+                continue;
+            }
+            let holder = run.tenure_at(keyframe.at - TICK).map(|tenure| tenure.client);
+            let is_expiry = keyframe.kind == KeyframeKind::LeaseExpiry
+                && holder == Some(ClientId::A)
+                && run.setup().profile().expires();
+            if is_expiry {
+                expiry = Some(keyframe.to);
+                // Beside another caption, this one might be too brief to read.
+                if cues.is_empty() {
+                    let halfway = pause.from + keyframe.to.since(pause.from) / 2;
+                    cues.push(Cue::new(halfway, Some(live::draining_caption(run.setup()).into())));
+                }
+                cues.push(Cue::new(keyframe.to, Some(live::expiry_caption(run.setup()))));
+            } else {
+                cues.push(Cue {
+                    event: keyframe.event,
+                    ..Cue::new(keyframe.at, Some(keyframe.caption))
+                });
+            }
+        }
+        // The story has a caption only for a read that turns out to be stale.
+        for (index, event) in run.trace.events.iter().enumerate() {
+            let caption = match event.kind {
+                EventKind::Read { .. } => event.client().map(live::read_caption),
+                EventKind::WriteSent { .. } => None,
+                _ => continue,
+            };
+            cues.retain(|cue| cue.event != Some(index));
+            cues.push(Cue { event: Some(index), ..Cue::new(event.at, caption) });
+        }
+        let (stop, reason) = stop(run, pause.from, pause.to - TICK, expiry);
+        cues.retain(|cue| pause.from < cue.at && cue.at < stop);
+        cues.push(Cue::new(pause.from, Some(live::start_caption(run, pause.from))));
+        cues.push(Cue::new(stop, Some(live::stop_caption(run, stop, reason))));
+        cues.compact_sort_by_key(|cue| (cue.at, cue.event));
+        let duration_ms = schedule(&mut cues, expiry);
+        Some(LivePause { cues, duration_ms, horizon: stop + PAUSE_STEP + run.end.since(pause.to) })
+    }
+
+    /// Returns the cues that the clock has reached. There is at least one.
+    fn reached(&self, elapsed_ms: f64) -> &[Cue] {
+        &self.cues[..self.cues.partition_point(|cue| cue.ms <= elapsed_ms).max(1)]
+    }
+
+    /// Returns the simulation time after `elapsed_ms`.
+    pub fn time_at(&self, elapsed_ms: f64) -> Time {
+        let index = self.reached(elapsed_ms).len();
+        let last = &self.cues[index - 1];
+        self.cues.get(index).map_or(last.at, |next| {
+            let progress = (elapsed_ms - last.ms) / (next.ms - last.ms);
+            last.at + Duration::from_micros((micros(last.at, next.at) * progress) as u64)
+        })
+    }
+
+    /// Returns the playhead after `elapsed_ms`.
+    pub fn playhead_at(&self, elapsed_ms: f64) -> Playhead {
+        let caption = self.reached(elapsed_ms).iter().rev().find_map(|cue| cue.caption.clone());
+        let playhead = Playhead::new(self.time_at(elapsed_ms), caption.unwrap_or_default());
+        let pending_event =
+            self.cues.get(self.reached(elapsed_ms).len()).and_then(|next| next.event);
+        Playhead { is_live: true, pending_event, ..playhead }
+    }
+
+    /// Returns the playback time of the latest event up to `elapsed_ms`, for reduced motion.
+    pub fn last_event_ms(&self, elapsed_ms: f64) -> f64 {
+        self.reached(elapsed_ms).last().map_or(0.0, |cue| cue.ms)
+    }
+
+    /// Returns the playback time of the first event at or after `at`, or infinity if the clock stops
+    /// before that.
+    pub fn ms_to_reach(&self, at: Time) -> f64 {
+        self.cues.iter().find(|cue| cue.at >= at).map_or(f64::INFINITY, |cue| cue.ms)
+    }
+
+    /// Returns the pause that a press after `elapsed_ms` sets. It is rounded up to the next tenth of
+    /// a second, so that A resumes after everything that the reader has seen.
+    pub fn pause_at(&self, elapsed_ms: f64) -> Duration {
+        (self.time_at(elapsed_ms).since(self.cues[0].at) + TICK).round_up(PAUSE_STEP)
+    }
+}
+
+/// Returns when and why the clock stops, from `start` to `limit`.
+fn stop(run: &Run, start: Time, limit: Time, expiry: Option<Time>) -> (Time, StopReason) {
+    let finished = run.first_attempts.iter().skip(1).map(|other| other.finished_at).max();
+    let (finished, idle) = (finished.unwrap_or(start), start + IDLE_DURATION);
+    let held = run.tenure_at(idle).filter(|tenure| tenure.client == ClientId::A);
+    if !run.setup().profile().expires() && held.is_some_and(|tenure| tenure.span.to > limit) {
+        (idle, StopReason::NothingExpires)
+    } else if finished > limit {
+        (limit, StopReason::Limit)
+    } else {
+        // A client that gives up early leaves the expiry to wait for.
+        let last = expiry.unwrap_or(start).max(finished);
+        // The last write needs some width in the diagram before A can replace it.
+        let settled = (last + last.since(start) / 5).min(limit);
+        (if last > start { settled } else { idle }, StopReason::OthersFinished)
+    }
+}
+
+/// Sets the playback time of each cue, and returns that of the last.
+fn schedule(cues: &mut [Cue], expiry: Option<Time>) -> f64 {
+    let (start, last) = (cues[0].at, cues.len() - 1);
+    let drained = expiry.unwrap_or(cues[last].at);
+    for index in 0..last {
+        let (cue, next) = (&cues[index], cues[index + 1].at);
+        let steady_ms = DRAIN_MS * micros(cue.at, next) / micros(start, drained);
+        let ms = match &cue.caption {
+            _ if Some(cue.at) < expiry => steady_ms,
+            Some(caption) => steady_ms.min(MAX_WAIT_MS).max(READING_MS * caption.len() as f64),
+            None => WRITE_MS,
+        };
+        cues[index + 1].ms = cue.ms + ms;
+    }
+    cues[last].ms
+}
+
+fn micros(from: Time, to: Time) -> f64 {
+    to.since(from).as_micros() as f64
+}

@@ -1,0 +1,244 @@
+//! Tests of the live pause: its pace, what it gives away, and the run that follows it.
+
+use std::fmt::Write as _;
+
+use locksim_analysis::Run;
+use locksim_analysis::snapshot::Snapshot;
+use locksim_model::{Duration, Event, EventKind, ServiceKind, Time, WorkloadKind};
+use locksim_params::{Keyword as _, Params, Resolved, Scenario};
+use locksim_test_support::{mixed_setups, resolve_query, sample, sweep};
+use locksim_view::diagram::live::{LivePause, can_pause, is_resumed_early, stand_in};
+use locksim_view::diagram::{DrawOptions, Layout, Shape, Story, TimeAxis, axis, draw};
+
+/// The run of a stand-in, with its pace.
+struct Paused {
+    run: Run,
+    live: LivePause,
+}
+
+impl Paused {
+    fn new(run: &Resolved) -> Paused {
+        let run = Run::of(&stand_in(run));
+        Paused { live: LivePause::new(&run).expect("the stand-in reaches its pause"), run }
+    }
+
+    fn of(query: &str) -> Paused {
+        Paused::new(&resolve_query(query))
+    }
+
+    /// Returns the run that follows a press, as its URL reproduces it.
+    fn resumed(&self, ms: f64) -> Run {
+        let run = self.run.resolved.edit(|params| params.pause = self.live.pause_at(ms));
+        assert_eq!(resolve_query(&run.print()).setup(), run.setup());
+        Run::of(&run)
+    }
+
+    /// Returns the first and last playback time, one of an event, and one that varies with the run.
+    fn presses(&self) -> [f64; 4] {
+        let hash: u32 = self.run.resolved.print().bytes().map(u32::from).sum();
+        let between = self.live.duration_ms * f64::from(hash % 97) / 97.0;
+        [0.0, self.live.last_event_ms(between), between, self.live.duration_ms]
+    }
+
+    fn frames(&self) -> impl Iterator<Item = f64> {
+        let all = (0..).map(|frame| f64::from(frame) * 10.0);
+        all.take_while(|ms| *ms < self.live.duration_ms + 10.0)
+    }
+}
+
+fn random_pauses() -> impl Iterator<Item = Paused> {
+    let scenarios = [Scenario::Pause, Scenario::Pause, Scenario::CheckPause].into_iter().cycle();
+    let random = sample(mixed_setups()).zip(scenarios).filter_map(|(params, scenario)| {
+        Params { scenario, workload: WorkloadKind::Update, ..params }.try_resolve()
+    });
+    let listed = ["", "pause=0", "service=redis&lease=15m", "lease=10m", "latency=0"];
+    (listed.map(resolve_query).into_iter())
+        .chain(random.filter(|run| can_pause(&Run::of(run))).take(sweep::input_count(1_500)))
+        .map(|run| Paused::new(&run))
+}
+
+/// Returns the events up to `at`, without the pause's duration and the polls that can be skipped.
+fn history(run: &Run, at: Time) -> Vec<Event> {
+    let mut requesters = Vec::new();
+    let comparable = |event: &Event| match event.kind {
+        EventKind::LockRequested if requesters.contains(&event.actor) => None,
+        EventKind::LockRequested => {
+            requesters.push(event.actor);
+            Some(*event)
+        }
+        EventKind::Paused { .. } => {
+            Some(Event { kind: EventKind::Paused { duration: Duration::ZERO }, ..*event })
+        }
+        EventKind::PollingSkipped { .. } | EventKind::AcquireFailed { .. } => None,
+        _ => Some(*event),
+    };
+    run.trace.events.iter().take_while(|event| event.at <= at).filter_map(comparable).collect()
+}
+
+#[test]
+fn run_after_the_press_has_the_snapshots_and_events_of_the_stand_in_up_to_it() {
+    for paused in random_pauses() {
+        for ms in paused.presses() {
+            let (resumed, now) = (paused.resumed(ms), paused.live.time_at(ms));
+            let (link, events) = (resumed.resolved.print(), history(&resumed, now));
+            assert_eq!(events, history(&paused.run, now), "{link}");
+            let earlier = events.iter().step_by(events.len() / 30 + 1).map(|event| event.at);
+            for at in earlier.chain([now]) {
+                assert_eq!(
+                    Snapshot::of(&resumed, at),
+                    Snapshot::of(&paused.run, at),
+                    "{link} at {at}"
+                );
+            }
+        }
+    }
+}
+
+#[test]
+fn no_caption_or_label_depends_on_the_duration_of_the_stand_in() {
+    for paused in random_pauses() {
+        let link = paused.run.resolved.print();
+        let longer = paused.run.resolved.edit(|params| params.pause += Duration::from_secs(7));
+        let longer = Run::of(&longer);
+        let width = axis(&[&paused.run], 900.0, Layout::Wide).width();
+        let axis = TimeAxis::linear(paused.live.horizon, width);
+        for ms in paused.presses() {
+            let playhead = paused.live.playhead_at(ms);
+            assert!(!playhead.caption.contains("pauses for"), "{link}");
+            let defaults = DrawOptions::new(900.0, Layout::Wide);
+            let options = DrawOptions {
+                axis: Some(&axis),
+                playhead: Some(&playhead),
+                has_speech_bubbles: false,
+                ..defaults
+            };
+            let [shown, other] = [&paused.run, &longer].map(|run| draw(run, &options));
+            assert_eq!(labels(shown.shapes), labels(other.shapes), "{link} at {ms}");
+            assert_eq!(shown.height, draw(&paused.resumed(ms), &options).height, "{link} at {ms}");
+        }
+    }
+}
+
+fn labels(shapes: Vec<Shape>) -> Vec<String> {
+    let content = |shape| if let Shape::Text(text) = shape { Some(text.content) } else { None };
+    shapes.into_iter().filter_map(content).collect()
+}
+
+#[test]
+fn lease_is_not_drawn_as_expired_while_its_holder_can_still_keep_it() {
+    let paused = Paused::of("service=consul&lease=10");
+    let is_overdue = |ms: &f64| paused.live.pause_at(*ms) > Duration::from_secs(14);
+    let ms = paused.frames().find(is_overdue).expect("the clock gets there");
+    let (resumed, playhead) = (paused.resumed(ms), paused.live.playhead_at(ms));
+    assert!(resumed.first_attempts[0].lock_lost_at.is_none());
+    let axis =
+        TimeAxis::linear(paused.live.horizon, axis(&[&resumed], 900.0, Layout::Wide).width());
+    let defaults = DrawOptions::new(900.0, Layout::Wide);
+    let options = DrawOptions { axis: Some(&axis), playhead: Some(&playhead), ..defaults };
+    let bars = |run| {
+        let mut diagram = draw(run, &options);
+        let bottom = diagram.lanes.lock.bottom();
+        diagram.shapes.retain(
+            |shape| matches!(shape, Shape::Polygon { corners, .. } if corners[0].y <= bottom),
+        );
+        diagram.shapes
+    };
+    assert_eq!(bars(&paused.run), bars(&resumed));
+}
+
+#[test]
+fn clock_never_goes_back_and_stops_where_waiting_changes_nothing() {
+    for paused in random_pauses() {
+        let (live, link) = (&paused.live, paused.run.resolved.print());
+        assert!(paused.frames().map(|ms| live.time_at(ms)).is_sorted(), "{link}");
+        assert!(live.pause_at(f64::MAX) <= paused.run.params().pause, "{link}");
+        assert!(!is_resumed_early(&paused.resumed(f64::MAX), &paused.run), "{link}");
+        // No caption stays for longer than a lease takes to drain.
+        assert!(paused.frames().all(|ms| ms - live.last_event_ms(ms) <= 4_000.0), "{link}");
+    }
+}
+
+#[test]
+fn lease_drains_in_four_seconds_whatever_its_duration() {
+    for &service in ServiceKind::ALL {
+        for lease in ["2", "30", "10m"] {
+            let query = format!("service={}&lease={lease}", service.keyword());
+            let paused = Paused::of(&query);
+            let has_expired =
+                |ms: &f64| paused.live.playhead_at(*ms).caption.contains("lease expires");
+            let expiry = paused.frames().find(has_expired);
+            let is_on_time = expiry.is_some_and(|ms| (ms - 4_000.0).abs() <= 10.0);
+            assert_eq!(is_on_time, paused.run.setup().profile().expires(), "{query}: {expiry:?}");
+        }
+    }
+}
+
+#[test]
+fn first_page_reaches_its_verdict_within_twenty_seconds_of_playback() {
+    let paused = Paused::of("");
+    let (ms, run) = (paused.live.duration_ms, paused.resumed(f64::MAX));
+    let (story, axis) = (Story::new(&run), TimeAxis::linear(paused.live.horizon, 500.0));
+    assert!(run.last_lost_update().is_some() && run.end < axis.end());
+    assert!(ms + story.duration_ms - story.ms_to_reach(paused.live.time_at(ms), &axis) < 20_000.0);
+}
+
+#[test]
+fn longer_pause_is_invited_only_if_it_changes_an_outcome_without_a_loss() {
+    for (query, expected) in [
+        ("pause=3", true),
+        ("pause=5.3", false),
+        ("pause=6", false),
+        ("storage=fencing&pause=3", true),
+        ("storage=fencing&pause=5.3", false),
+        ("storage=fencing&pause=6", false),
+        ("service=postgres&pause=1", false),
+        ("pause-at=unlock&pause=1", false),
+    ] {
+        let run = Run::of(&resolve_query(query));
+        assert_eq!(is_resumed_early(&run, &Paused::of(query).run), expected, "{query}");
+    }
+}
+
+#[test]
+fn only_a_single_update_that_reaches_its_pause_can_be_paused() {
+    for (query, expected) in [
+        ("pause=0", true),
+        ("scenario=check-pause&clients=5", true),
+        ("pause-at=100", false),
+        ("scenario=check-pause&renew=off&work=9", false),
+        ("scenario=crash", false),
+        ("scenario=custom&faults=pause:A:1:8", false),
+        ("workload=leader", false),
+    ] {
+        assert_eq!(can_pause(&Run::of(&resolve_query(query))), expected, "{query}");
+    }
+}
+
+#[test]
+fn captions_match_snapshot() {
+    let services = ServiceKind::ALL.iter().map(|service| format!("service={}", service.keyword()));
+    let others = [
+        "storage=fencing&fence-reads=on",
+        "scenario=check-pause&clients=3",
+        "library=node-redlock",
+        "service=redis&lease=none",
+        "service=redis&lease=48h",
+        "pause-at=0",
+        "pause-at=unlock",
+        "latency=0",
+    ];
+    let mut text = String::new();
+    for query in services.chain(others.map(String::from)) {
+        let (paused, mut last) = (Paused::of(&query), String::new());
+        writeln!(text, "{query}").expect("a string accepts text");
+        for ms in paused.frames() {
+            let (caption, pause) = (paused.live.playhead_at(ms).caption, paused.live.pause_at(ms));
+            if caption != last {
+                writeln!(text, "{ms:>7} ms, pause={pause}: {caption}")
+                    .expect("a string accepts text");
+            }
+            last = caption;
+        }
+    }
+    insta::assert_snapshot!(text);
+}
