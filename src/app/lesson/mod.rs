@@ -53,7 +53,8 @@ pub fn LessonPage(query: String) -> impl IntoView {
         position.filter(|_| previous == Some(&position) || !lesson.is_unfinished())
     });
     let is_finished = Signal::derive(move || finished_step.read().is_some());
-    let invites_next = Signal::derive(move || is_finished.get() && !mode.get().is_in_playback());
+    let invites_next =
+        Signal::from(Memo::new(move |_| is_finished.get() && !mode.get().is_in_playback()));
     let controls = move || (move || control(lesson)).into_any();
     view! {
         <Notices />
@@ -186,6 +187,16 @@ fn StepNavigation(
     };
     // Next would leave the step before its takeaway has appeared.
     let is_skip = move || is_finished() && lesson.is_demonstrating();
+    // Unlike a memo, an effect can miss a change of a memo that it also reads through another.
+    let label = Memo::new(move |_| {
+        if is_skip() {
+            "Skip"
+        } else if is_finished() {
+            "Next"
+        } else {
+            "Show me"
+        }
+    });
     let advance = move |_| {
         if is_skip() {
             player.show_whole_run()
@@ -201,7 +212,7 @@ fn StepNavigation(
             <a class="txt" data-id="open" hidden=is_last href=simulator_url>"Open in the simulator"</a>
             <PresentButton on_enter=move || lesson.rewind_slides() />
             <button class="btn forward" class:primary=is_prominent data-id="forward" hidden=is_last on:click=advance>
-                {move || if is_skip() { "Skip" } else if is_finished() { "Next" } else { "Show me" }}
+                {label}
             </button>
             <a class="btn forward primary" href="exercises.html" hidden=move || !is_last()>"Exercises"</a>
         </nav>

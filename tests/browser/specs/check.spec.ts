@@ -205,7 +205,7 @@ test("an invalid value shows an error at its field, keeps other values and block
   await field(page, "Longest outage").fill("3");
   for (const [typed, message] of [
     ["12,000", /is ambiguous/],
-    ["49h", /Expected 0 to 48h/],
+    ["49h", /Expected 0 s to 48 h/],
   ] as const) {
     await field(page, "Longest work").fill(typed);
     await expect(field(page, "Longest work")).toHaveAccessibleDescription(message);

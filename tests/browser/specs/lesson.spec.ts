@@ -133,6 +133,7 @@ test("the URL names the step through the list of chapters, a reload and Back", {
     "href",
     /^\.\/\?storage=fencing&/,
   );
+  await page.getByRole("button", { name: "Skip", exact: true }).click();
   await next(page).click();
   await page.goBack();
   await expect(title(page)).toHaveText("Fencing tokens");

@@ -12,7 +12,7 @@ test("an ambiguous or out-of-range number shows an error next to its field", asy
   const error = page.locator("#simulator .sentence").getByRole("alert");
   for (const [typed, message] of [
     ["12,000", "is ambiguous"],
-    ["49h", "Expected 0.5 to 48h"],
+    ["49h", "Expected 0.5 s to 48 h"],
   ]) {
     await lease.fill(typed);
     await lease.press("Enter");

@@ -128,7 +128,7 @@ test("a service that changes the workload says so, and offers the way back", asy
     await page.getByRole("combobox", { name: "Lock service" }).selectOption({ label: service });
     await expect(page.locator(".workload-note")).toContainText(service);
     await page.getByRole("button", { name: "Back to a single update" }).press("Enter");
-    await expect(page.locator(".intro")).toContainText("reads a file");
+    await expect(page.locator(".intro")).toContainText("editing a file");
     await expect(scenarios(page)).toBeFocused();
   }
 });
