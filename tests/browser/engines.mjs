@@ -157,6 +157,8 @@ for (const name of (process.env.ENGINES ?? "firefox,webkit").split(",")) {
       await (await find("#contents a[href='?step=fencing']")).click();
       await expectText("#title", "Fencing tokens");
       await (await find(".step-control input")).click();
+      await expectText("[data-id=forward]", "Skip");
+      await (await find("[data-id=forward]")).sendKeys(Key.ENTER);
       await expectText(".cap", "B’s write is safe.");
     });
 

@@ -253,6 +253,7 @@ pub fn PlayButton() -> impl IntoView {
             ("Play", PLAY_ICON)
         }
     };
+    let name = move || state().0;
     let on_click = move |_| {
         if player.progress_untracked().awaits_resume() {
             return pauser.cancel();
@@ -265,8 +266,9 @@ pub fn PlayButton() -> impl IntoView {
         }
     };
     view! {
-        <button class="play" data-id="play" aria-label=move || state().0 on:click=on_click>
+        <button class="play" data-id="play" aria-label=name on:click=on_click>
             <svg viewBox="0 0 20 20" aria-hidden="true"><path d=move || state().1></path></svg>
+            <span>{name}</span>
         </button>
     }
 }
