@@ -35,7 +35,7 @@ impl Pauser {
         }
     }
 
-    /// Goes to the start of the pause, and lets the clock run.
+    /// Switches to the stand-in, and plays it from the instant at which A pauses.
     pub fn pause(self) {
         self.drag.release();
         self.cards.open_for_playback();

@@ -183,7 +183,7 @@ for (const reducedMotion of ["no-preference", "reduce"] as const) {
   });
 }
 
-test("with reduced motion, the clock moves from event to event", async ({ page }) => {
+test("reduced motion shows no count between two events", async ({ page }) => {
   await page.emulateMedia({ reducedMotion: "reduce" });
   await openWithClock(page);
   await main(page).click();

@@ -2,7 +2,7 @@
 //!
 //! It is one more way to set `pause`. Until the reader's press, the page shows a *stand-in*: the same
 //! run with a pause that outlasts the other clients. A [`Story`](super::Story) cannot pace that,
-//! because it is scaled to a finished run.
+//! since its timing depends on how the run ends.
 
 use locksim_analysis::Run;
 use locksim_analysis::sort::CompactSort as _;

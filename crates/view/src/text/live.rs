@@ -8,7 +8,7 @@ use super::service_text;
 /// Why the clock of a live pause stops.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum StopReason {
-    /// The other clients have finished or given up.
+    /// No client but A has anything left to do.
     OthersFinished,
     /// Client A keeps the lock however long it pauses.
     NothingExpires,
