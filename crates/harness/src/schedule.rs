@@ -184,13 +184,13 @@ fn outage_steps(case: &Case, fault: &Fault) -> Vec<Step> {
     let links = setup.client_ids().map(|client| Link { client, server: None });
     let mut steps: Vec<_> =
         links.flat_map(|link| during(fault, |it| operation(link, it))).collect();
-    // A server that hangs keeps its connections open. If the outage is too short for a session to
-    // expire, leave the server running to preserve that behavior.
-    let is_brief = fault.kind == FaultKind::Outage
+    // A server that hangs keeps its connections open, and a restart would prolong a very short
+    // outage. In both cases, leave the server running unless a session could expire.
+    let lead_time = restart_lead_time(setup.service.kind(), fault.kind);
+    let is_too_short = fault.kind == FaultKind::RefusingOutage && Some(duration) < lead_time;
+    let keeps_running = (fault.kind == FaultKind::Outage || is_too_short)
         && duration + setup.renewal_interval() < setup.granted_lease();
-    if let Some(lead_time) =
-        restart_lead_time(setup.service.kind(), fault.kind).filter(|_| !is_brief)
-    {
+    if let Some(lead_time) = lead_time.filter(|_| !keeps_running) {
         steps.extend([
             (Duration::ZERO, Operation::ServerDown(None, Edge::Begin)),
             (duration.saturating_sub(lead_time), Operation::ServerDown(None, Edge::End)),

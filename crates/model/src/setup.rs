@@ -448,6 +448,12 @@ impl Setup {
     /// Returns the options that the lock protocol needs for client `id` and its workload.
     pub(super) fn lock_options(&self, id: ClientId) -> LockOptions {
         let workload = self.workload.kind();
+        let rules = self.client_rules.sessions();
+        let deadline = self.renewal_deadline().unwrap_or_default();
+        // The client still waits for the reply to its last attempt.
+        let last_reply =
+            deadline.saturating_sub(rules.deadline_margin) + self.max_latency() * 5 / 2;
+        let retry_window = last_reply.max(self.renewal_timeout()).min(deadline);
         LockOptions {
             lease: self.granted_lease(),
             is_blocking: !workload.is_scheduled(),
@@ -455,16 +461,11 @@ impl Setup {
             releases_on_cancel: self.releases_at_shutdown,
             renews: self.clients[id].renewal != RenewalPolicy::Never,
             renewal_interval: self.renewal_interval(),
-            renewal_deadline: self.renewal_deadline().map(|deadline| {
-                // The client always waits for the reply to its first attempt.
-                let min_deadline = deadline.min(self.renewal_timeout());
-                deadline
-                    .saturating_sub(self.client_rules.sessions().deadline_margin)
-                    .max(min_deadline)
-            }),
-            request_timeout: RecordRules::request_timeout(
-                self.renewal_deadline().unwrap_or_default(),
-            ),
+            renewal_deadline: self.renewal_deadline().and(Some(retry_window)),
+            late_reply_grace: rules
+                .late_reply_margin
+                .map(|margin| deadline.saturating_sub(margin + retry_window)),
+            request_timeout: RecordRules::request_timeout(deadline),
             max_latency: self.max_latency(),
             client_rules: self.client_rules,
         }

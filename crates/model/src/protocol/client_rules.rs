@@ -21,10 +21,11 @@ pub struct SessionClientRules {
     pub renewal_delay: Duration,
     /// The backoff before a reconnection, in addition to the service's random backoff.
     pub reconnect_delay: Duration,
-    /// How much earlier than its renewal deadline the client may stop retrying.
+    /// How much earlier than its renewal deadline the client may send its last retry.
     pub deadline_margin: Duration,
-    /// Whether a reply is ignored once the renewal deadline has passed, for example after a pause.
-    pub ignores_late_replies: bool,
+    /// How much earlier than its renewal deadline the client may give up instead of reading a reply
+    /// that has arrived during a pause. `None` if it reads the reply however late it resumes.
+    pub late_reply_margin: Option<Duration>,
     /// The longest time that the first waiter takes to acquire a lock that has become free.
     pub takeover_delay: Duration,
     /// Whether a leader steps down when it loses contact with the service, and leads again if its
@@ -59,7 +60,7 @@ impl SessionClientRules {
         renewal_delay: Duration::ZERO,
         reconnect_delay: Duration::ZERO,
         deadline_margin: Duration::ZERO,
-        ignores_late_replies: false,
+        late_reply_margin: None,
         takeover_delay: Duration::ZERO,
         suspends_leadership: false,
         times_expiry_from_disconnect: false,
@@ -230,6 +231,7 @@ impl ClientRules {
             ClientRules::Standard => {}
             ClientRules::Sessions(rules) => {
                 rules.deadline_margin = Duration::ZERO;
+                rules.late_reply_margin = None;
                 rules.takeover_delay = Duration::ZERO;
                 rules.notification_delay = Duration::ZERO;
                 rules.election_stall = Duration::ZERO;

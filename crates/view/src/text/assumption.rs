@@ -99,7 +99,7 @@ fn wording(assumption: Assumption) -> String {
             ".",
         ),
         Assumption::EarlyDeadline(margin) => &timed(
-            "the library gives up as much as ",
+            "the library stops retrying as much as ",
             margin,
             " before its deadline, which is the worst case.",
         ),

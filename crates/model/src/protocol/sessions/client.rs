@@ -249,8 +249,8 @@ impl SessionLock {
         if self.has_connection_timed_out(context.now) {
             return self.disconnect(context);
         }
-        if self.options.client_rules.sessions().ignores_late_replies
-            && self.deadline.has_passed(context.now)
+        if let Some(grace) = self.options.late_reply_grace
+            && self.deadline.has_passed(context.now - grace)
         {
             return self.on_timer(Timer::RenewDeadline, context);
         }

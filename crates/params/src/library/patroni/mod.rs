@@ -1,10 +1,10 @@
 //! Patroni, which uses a leader key in etcd to determine which PostgreSQL instance is the primary.
 //!
 //! Patroni renews once per loop, and demotes the primary if etcd is unavailable for `retry_timeout`
-//! (`ha.py`, `_handle_dcs_error`). It sleeps for up to 1.8 s between attempts, and makes no further
-//! attempt if less than 1 s of that timeout is left (`dcs/etcd.py`, `api_execute`). In real runs,
-//! it also demotes the primary after a process pause that starts during a renewal and outlasts the
-//! timeout, and PostgreSQL accepts writes for about 0.2 s after a pause, until Patroni demotes it.
+//! (`ha.py`, `_handle_dcs_error`). After a failed attempt, it draws a backoff, and gives up if that
+//! would leave less than 1 s of the timeout (`dcs/etcd.py`, `api_execute`). A pause can fail only the
+//! attempt that it interrupts. PostgreSQL accepts writes for about 0.2 s after a pause, until Patroni
+//! demotes it.
 //!
 //! If its lease is gone, the primary creates the leader key again, and is demoted only if another
 //! member has it (`dcs/etcd3.py`, `_update_leader`). A real replica leaves a free key alone while the
@@ -31,6 +31,36 @@ const MIN_TTL: Duration = Duration::from_secs(20);
 const MIN_LOOP_WAIT: Duration = Duration::from_secs(1);
 const MIN_RETRY_TIMEOUT: Duration = Duration::from_secs(3);
 
+/// The backoff after the first failed attempt. It doubles up to [`MAX_BACKOFF`], and has up to
+/// [`MAX_JITTER`] added (`utils.py`, `Retry`).
+const FIRST_BACKOFF: Duration = Duration::from_millis(100);
+const MAX_BACKOFF: Duration = Duration::from_secs(1);
+const MAX_JITTER: Duration = Duration::from_millis(800);
+const MIN_REQUEST_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// Returns how much of `retry_timeout` must be left after a failed attempt for a retry to be certain.
+fn time_for_retry(backoff: Duration) -> Duration {
+    backoff + MAX_JITTER + MIN_REQUEST_TIMEOUT
+}
+
+/// Returns an upper bound on how much of `retry_timeout` is left when the last attempt is sent.
+///
+/// A refused attempt takes no time, while one that hangs takes a third of what is left
+/// (`_calculate_timeouts`, with one address for etcd). A short timeout ends before the backoff has
+/// grown, so the result ranges from 2.3 s for a timeout of 3 s to 4.2 s.
+fn last_attempt_margin(retry_timeout: Duration) -> Duration {
+    let (mut left_if_refused, mut left_if_hung) = (retry_timeout, retry_timeout);
+    let (mut backoff, mut margin) = (FIRST_BACKOFF, Duration::ZERO);
+    while backoff < MAX_BACKOFF {
+        left_if_refused = left_if_refused.saturating_sub(backoff);
+        left_if_hung = (left_if_hung * 2 / 3).saturating_sub(backoff);
+        backoff = (backoff * 2).min(MAX_BACKOFF);
+        let needed = time_for_retry(backoff);
+        margin = margin.max(left_if_refused.min(needed)).max(left_if_hung.min(needed * 3 / 2));
+    }
+    margin.round_up(FIRST_BACKOFF)
+}
+
 /// The timeouts in Patroni's dynamic configuration. `None` corresponds to `auto` in a URL.
 struct Settings {
     ttl: Duration,
@@ -50,8 +80,8 @@ impl Settings {
         setup.deadline = self.retry_timeout;
         setup.client_rules = ClientRules::Sessions(SessionClientRules {
             renewal_delay: Duration::from_millis(100),
-            deadline_margin: Duration::from_millis(2_800),
-            ignores_late_replies: true,
+            deadline_margin: last_attempt_margin(self.retry_timeout.unwrap_or_default()),
+            late_reply_margin: Some(time_for_retry(FIRST_BACKOFF)),
             takeover_delay: Duration::from_millis(2_200),
             suspends_leadership: true,
             reacquires_free_lock: true,
@@ -89,8 +119,8 @@ fn adjust_timeouts(params: &mut Params) {
 }
 
 const BEHAVIOR: &str = "The primary renews every loop_wait and demotes itself if renewals fail \
-    for retry_timeout, or up to 3 s sooner. Patroni adjusts settings that violate its rules and \
-    logs a warning. failsafe_mode is not modeled.";
+    for retry_timeout. Its last attempt can come 2.3 to 4.2 s sooner. Patroni adjusts settings \
+    that violate its rules and logs a warning. failsafe_mode is not modeled.";
 
 pub const UNMODELED_OPTIONS: &[&str] = &[
     "failsafe_mode",
