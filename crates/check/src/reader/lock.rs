@@ -58,6 +58,11 @@ impl LockKind {
             && (self.library.is_some() || lock.service == ServiceKind::Redis)
     }
 
+    /// Returns whether the option of `reading` applies to all locks of its client.
+    pub fn is_client_wide(self, reading: &Reading) -> bool {
+        self.syntax.all_options().any(|option| option.name == reading.name && option.reach == Reach::AllLocks)
+    }
+
     /// Returns whether the reader finds the setting `key` if a text has it.
     pub fn reads(self, key: &Key) -> bool {
         self.syntax.all_options().any(|option| {
@@ -66,11 +71,26 @@ impl LockKind {
     }
 }
 
+/// What a text contributes to a lock. By itself, each is checked like a whole lock.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Role {
+    /// The text creates the lock, or has its own settings.
+    Lock,
+    /// The text has only the default lease for the locks of a client.
+    Defaults,
+    /// The text only turns on a program's lock.
+    Switch,
+    /// The text passes durations to a program as flags.
+    Flags,
+}
+
 /// A lock in a text.
 #[derive(Clone, PartialEq, Debug)]
 pub struct FoundLock {
     /// How the lock is written.
     pub kind: LockKind,
+    /// Whether the text has the lock itself, or may belong to one in another text.
+    pub role: Role,
     /// The number of earlier locks of the same kind in the text.
     pub ordinal: usize,
     /// The line on which the lock is created, from 1.
@@ -113,9 +133,11 @@ pub struct Reading {
     pub is_raised: bool,
     /// Why the value is unknown, or how it was derived. May be empty.
     pub remark: String,
+    /// The name of the file that has the option, unless that is the lock's own text.
+    pub file: Option<String>,
     /// The line of the option, from 1.
     pub line: usize,
-    /// The byte range of the option.
+    /// The byte range of the option, or that of the lock if the option is in another `file`.
     pub span: Range<usize>,
 }
 
@@ -140,9 +162,12 @@ impl FoundLock {
             .library
             .map_or("service=redis".into(), |id| format!("library={}", id.keyword()));
         let pairs = pairs.map(|(key, value)| format!("{}={value}", key.name));
+        // A stated workload says whether the scheduler in the text runs this lock.
+        let is_open = |feature: &Unmodeled| *feature != Unmodeled::Scheduler || !except.contains(&schema::WORKLOAD);
+        let unmodeled = KeywordSet::EMPTY.with(self.unmodeled.iter().filter(is_open));
         pairs
             .chain(gap)
-            .chain(self.unmodeled.pair(UNMODELED_KEY))
+            .chain(unmodeled.pair(UNMODELED_KEY))
             .fold(lock, |all, pair| all + "&" + &pair)
     }
 
@@ -205,8 +230,8 @@ impl<'a> Scan<'a> {
         // Without a call, only values make a lock. A schema or a type has the names alone.
         let source = &scan.source;
         let has_value = |option: &Occurrence| {
-            file.is_none()
-                || option.option.key == Some(&schema::LEASE) && interpret(source, option).is_some()
+            let is_decisive = file.is_none() || option.option.key == Some(&schema::LEASE);
+            file.is_none() && !option.value.is_empty() || is_decisive && interpret(source, option).is_some()
         };
         scan.locks.retain(|lock| {
             let is_switched_on =
@@ -394,6 +419,7 @@ impl<'a> Scan<'a> {
             longest_gap: None,
             is_raised: false,
             remark: remark.into(),
+            file: None,
             line: self.source.line(occurrence.tokens.start),
             span: self.source.bytes(&occurrence.tokens),
         };
@@ -412,7 +438,7 @@ impl<'a> Scan<'a> {
             let remark = match option.value {
                 ValueSyntax::Opaque(reason) => reason,
                 ValueSyntax::Frequency(_) => "its argument may list several times",
-                _ => "its value is not in the text",
+                _ => "its value cannot be determined from this text",
             };
             return [unknown(option.key, remark)].into_iter().chain(implied).collect();
         };
@@ -473,6 +499,20 @@ impl<'a> Scan<'a> {
             source.slice(&setting.value) == source.slice(&found.value)
                 || value(found).is_some() && value(found) == value(setting)
         })
+    }
+
+    fn role_of_excerpt(&self, readings: &[Reading], absent: KeySet) -> Role {
+        let is_default = |reading: &Reading| reading.key == Some(&schema::LEASE) && self.kind.is_client_wide(reading);
+        let is_flag = |reading: &Reading| self.source.text[reading.span.clone()].starts_with("--");
+        if readings.iter().any(is_default) {
+            Role::Defaults
+        } else if self.kind.syntax.switches.is_empty() || absent != KeySet::default() || !readings.iter().all(is_flag) {
+            Role::Lock
+        } else if readings.is_empty() {
+            Role::Switch
+        } else {
+            Role::Flags
+        }
     }
 
     pub fn found_lock(&self, ordinal: usize) -> FoundLock {
@@ -552,6 +592,7 @@ impl<'a> Scan<'a> {
         FoundLock {
             signature: [source.before(site.name, 2), name].join(" "),
             kind: self.kind,
+            role: if site.call.is_some() { Role::Lock } else { self.role_of_excerpt(&readings, absent) },
             lines: source.line(site.scope.start)
                 ..=source.line(site.scope.end.saturating_sub(1).max(site.name)),
             assumed,
@@ -630,6 +671,6 @@ fn to_url_value(key: Option<&Key>, value: OptionValue) -> Result<(String, &'stat
             .map(|it| format!("{} s", (it * 1e9).round() / 1e9))
             .or(text)
             .unwrap_or("this value".into());
-        format!("{shown} is outside the modeled range of {}", key.kind.describe_allowed())
+        format!("it is {shown}, but the model allows {}", key.kind.describe_allowed())
     })
 }

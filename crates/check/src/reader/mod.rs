@@ -24,4 +24,4 @@ mod values;
 
 pub use document::{COMMENT_MARKER, Document, MAX_TEXT_LEN, OtherLock, ReadError, read};
 pub use edit::{Edit, Hunk, edit, fragment};
-pub use lock::{FoundLock, LockKind, MAX_LOCKS, Reading};
+pub use lock::{FoundLock, LockKind, MAX_LOCKS, Reading, Role};

@@ -371,7 +371,7 @@ fn find_site(source: &Source, option: &'static OptionSyntax, site: Site) -> Vec<
             find_site(source, option, Site::Positional { call, index: 0, count: None })
         }
         Site::Positional { call, index, count } => in_calls(call, &|call| {
-            let is_positional = |it: &&Tokens| !matches!(source.at(it.start + 1), "=" | ":");
+            let is_positional = |argument: &&Tokens| !source.is_keyword_argument(argument.start);
             let value = call.arguments.get(index).filter(is_positional)?.clone();
             count.is_none_or(|it| it == call.arguments.len()).then(|| at(value.clone(), value))
         }),
@@ -418,7 +418,8 @@ fn find_site(source: &Source, option: &'static OptionSyntax, site: Site) -> Vec<
                 [word, &word.to_lowercase()].map(|word| source.occurrences(word)).concat();
             if source.dialect == Dialect::Yaml {
                 let words = literals.into_iter().filter(|word| is_in_set_nx(source, *word));
-                return words.map(|word| at(word..word + 2, word + 1..word + 2)).collect();
+                let values = words.map(|word| source.command_argument(word + 1));
+                return values.map(|value| at(value.start - 1..value.end, value)).collect();
             }
             let quoted = literals.into_iter().filter(|word| source.kind(*word) == Some(Kind::Text));
             // The word is often given a name, such as `SET_WITH_EXPIRE_TIME`.
@@ -442,18 +443,16 @@ fn find_site(source: &Source, option: &'static OptionSyntax, site: Site) -> Vec<
     }
 }
 
-/// Returns the value of `name: value`, `name = value` or `--name value`.
+/// Returns the value of `name: value`, `name = value` or `--name value`. It is empty if the name
+/// introduces a mapping, as in a schema or a reference to another value.
 pub fn entry_value(source: &Source, name: usize) -> Option<Tokens> {
     let has_separator = matches!(source.at(name + 1), ":" | "=");
-    if source.kind(name) != Some(Kind::Flag) {
-        // In a schema, the name introduces a mapping instead of a value.
-        let is_schema = source.dialect == Dialect::Yaml
-            && (source.starts_line(name + 2) && source.at(name + 3) == ":"
-                || source.at(name + 2) == "{" && source.at(name + 4) == ":");
-        return (has_separator && !is_schema).then(|| source.expression(name + 2));
-    }
     let start = name + 1 + usize::from(has_separator);
-    // A value such as `${TTL}` has a second part.
-    let end = if source.at(start) == "$" { source.next(start + 1) } else { start + 1 };
-    Some(start..end.min(source.all().end).max(start))
+    if source.kind(name) == Some(Kind::Flag) {
+        return Some(source.command_argument(start));
+    }
+    let is_mapping = source.dialect == Dialect::Yaml
+        && (source.starts_line(start) && source.at(start + 1) == ":"
+            || source.at(start) == "{" && source.at(start + 2) == ":");
+    has_separator.then(|| if is_mapping { start..start } else { source.expression(start) })
 }

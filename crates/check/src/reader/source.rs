@@ -415,7 +415,11 @@ impl<'a> Source<'a> {
         const MAX_TERMS: usize = 64;
         let mut end = start;
         for _ in 0..MAX_TERMS {
-            let has_ended = matches!(self.at(end), "" | "," | ";" | ")" | "]" | "}")
+            // Outside code, nothing gives a comma a meaning within a number such as `30,000`.
+            let groups_digits =
+                self.dialect == Dialect::Yaml && self.kind(end + 1) == Some(Kind::Number);
+            let has_ended = matches!(self.at(end), "" | ";" | ")" | "]" | "}")
+                || self.at(end) == "," && !groups_digits
                 || end > start
                     && (self.starts_statement(end) || self.kind(end) == Some(Kind::Flag));
             if has_ended {
@@ -424,6 +428,24 @@ impl<'a> Source<'a> {
             end = self.next(end);
         }
         start..end
+    }
+
+    /// Returns the argument of a command line that begins at `start`. A space ends it, unless digits
+    /// or arithmetic follow.
+    pub fn command_argument(&self, start: usize) -> Tokens {
+        let expression = self.expression(start);
+        let continues = |at: usize| {
+            self.touches_next(at - 1)
+                || self.kind(at) == Some(Kind::Number) && self.at(at + 1) != ">"
+                || matches!(self.at(at), "*" | "+")
+        };
+        start..expression.clone().skip(1).find(|at| !continues(*at)).unwrap_or(expression.end)
+    }
+
+    /// Returns whether the argument at `start` has the name of its parameter. In other languages,
+    /// `name = value` is an assignment, whose value is passed by position.
+    pub fn is_keyword_argument(&self, start: usize) -> bool {
+        matches!((self.dialect, self.at(start + 1)), (Dialect::Python, "=") | (Dialect::Php, ":"))
     }
 
     /// Returns the statement around a token, within the same brackets.

@@ -125,7 +125,7 @@ fn describe_reading(reading: &Reading, lock: &FoundLock) -> String {
     let value = reading
         .value
         .as_ref()
-        .map_or("unknown".into(), |_| format_setting_for_prose(&setting, &params));
+        .map_or(format!("unknown, because {}", reading.remark), |_| format_setting_for_prose(&setting, &params));
     format!("{}: {value}", setting.name())
 }
 

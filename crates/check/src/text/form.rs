@@ -429,9 +429,10 @@ impl FormField {
 
 /// Says where the value of a setting comes from, such as "read from line 3".
 pub fn describe_source(input: &Input, key: &'static Key) -> String {
-    let place = input.reading(key).map(|it| match it.remark.as_str() {
-        "" => format!("line {}", it.line),
-        remark => format!("line {}: {remark}", it.line),
+    let place = input.reading(key).map(|reading| {
+        let file = reading.file.as_ref().map(|file| format!(" of {file}")).unwrap_or_default();
+        let colon = if reading.remark.is_empty() { "" } else { ": " };
+        format!("line {}{file}{colon}{}", reading.line, reading.remark)
     });
     match (input.source(key), place) {
         (ValueSource::Read, Some(place)) => format!("read from {place}"),

@@ -1,12 +1,12 @@
 //! Tests of reading lock settings from a text, and of editing them.
 
-use locksim_check::adviser::assess;
+use locksim_check::adviser::{Diagnosis, Measurement, assess};
 use locksim_check::input::{Input, ValueSource};
 use locksim_check::reader::{FoundLock, MAX_TEXT_LEN, ReadError, edit, read};
 use locksim_check::text::Report;
 use locksim_check::text::excerpt::{EXAMPLES, excerpt};
 use locksim_check::text::lookup::look_up;
-use locksim_params::library::LibrarySpec;
+use locksim_params::library::{LibraryId, LibrarySpec};
 use locksim_params::library::syntax::Unmodeled;
 use locksim_params::{Key, Params, schema};
 use locksim_test_support::{run_query, sample, seconds, sweep};
@@ -570,4 +570,63 @@ fn text_that_is_too_long_or_has_too_many_locks_is_rejected() {
 fn command_for_ci_does_not_override_the_file() {
     let (input, _) = Input::new(locks("r.lock('a', timeout=5)").pop(), "lease=70&work=45");
     assert_eq!(input.command(), "locksim check FILE work=45");
+}
+
+/// Returns `text` with each argument or value that decides a duration or a count of `lock` replaced
+/// by expressions that the reader cannot evaluate, along with the setting.
+fn with_opaque_values(text: &str, lock: &FoundLock) -> Vec<(&'static Key, String)> {
+    let expressions: &[&str] = if !text.contains('(') {
+        &["$T", "${T}0", "30$T", "30,000", "30 000", "30 * T", "{{ .T }}", "{ref: T}"]
+    } else if text.contains("->") {
+        &["$t", "f(30, 1)", "$t = 30", "$t ?: 30", "30 * $t", "...$t"]
+    } else if text.contains("nx=") || lock.kind.library == Some(LibraryId::RedisPy) {
+        &["c.t", "f(30, 1)", "30 if t else 60", "t or 30", "30 * t", "(t := 30)"]
+    } else {
+        &["c.t", "f(30, 1)", "t = 30", "t ? 30 : 60", "t ?? 30", "30 * t", "t[30]"]
+    };
+    let values = lock.readings.iter().filter_map(|reading| {
+        let (key, code) = (reading.key?, &text[reading.span.clone()]);
+        let is_number = reading.value.as_ref()?.starts_with(|letter: char| letter.is_ascii_digit());
+        let is_method_name = text[reading.span.end..].starts_with('(');
+        let name_len = code.find([':', '=']).or(code.find("X ").map(|at| at + 1)).map_or(0, |at| at + 1);
+        (is_number && !is_method_name).then_some((key, reading.span.start + name_len..reading.span.end))
+    });
+    values
+        .flat_map(|(key, value)| {
+            expressions.iter().map(move |opaque| (key, [&text[..value.start], opaque, &text[value.end..]].concat()))
+        })
+        .collect()
+}
+
+#[test]
+fn argument_that_cannot_be_evaluated_is_unknown_and_passes_nothing_that_depends_on_it() {
+    const REQUIREMENTS: &str = "work=2&pause=1&skew=1&outage=1&wait=2m&acquire=1";
+    let (mut unknowns, mut failures) = (Vec::new(), Vec::new());
+    for text in configs().map(|config| config.text).chain(EXAMPLES.map(|example| example.code)) {
+        for (index, lock) in locks(text).iter().enumerate() {
+            for (key, opaque) in with_opaque_values(text, lock) {
+                let input = Input::new(locks(&opaque).get(index).cloned(), REQUIREMENTS).0;
+                if input.found.is_none() || input.source(key) != ValueSource::Unknown {
+                    failures.push(format!("{} is not unknown in {opaque}", key.name));
+                }
+                unknowns.push((key, input.query));
+            }
+        }
+    }
+    unknowns.dedup();
+    assert!(unknowns.len() >= 70, "only {} arguments were replaced", unknowns.len());
+    // A requirement depends on a setting if some valid value of that setting misses it.
+    for (key, query) in unknowns {
+        let passed = Diagnosis::of(&query).measurements;
+        let values = ["1", "3", "200", "5000"].iter().filter_map(|value| key.kind.parse(value));
+        let others = values.map(|value| query.with_value(key, value));
+        for other in others.filter(|other| !passed.is_empty() && other.lock.rule_violation().is_none()) {
+            let known = Diagnosis::of(&other);
+            let refuted = passed.iter().filter(|(requirement, measured)| {
+                measured.is_met == Some(true) && known.measurement(*requirement).is_some_and(Measurement::fails)
+            });
+            failures.extend(refuted.map(|(requirement, _)| format!("{requirement:?} depends on {} in {}", key.name, other.print())));
+        }
+    }
+    assert!(failures.is_empty(), "{failures:#?}");
 }

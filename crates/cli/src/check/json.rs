@@ -75,11 +75,13 @@ fn settings(input: &Input) -> Map<String, Value> {
         let (key, source) = (setting.key, input.source(setting.key));
         let value = (source != ValueSource::Unknown)
             .then(|| key.kind.print(setting.value(&input.query.lock)));
-        let line = input.reading(key).filter(|_| source != ValueSource::Stated).map(|it| it.line);
-        (
-            key.name.into(),
-            json!({ "name": setting.name(), "value": value, "source": source.keyword(), "line": line }),
-        )
+        let reading = input.reading(key).filter(|_| source != ValueSource::Stated);
+        let line = reading.map(|reading| reading.line);
+        let mut json = json!({ "name": setting.name(), "value": value, "source": source.keyword(), "line": line });
+        if let Some(file) = reading.and_then(|reading| reading.file.as_deref()) {
+            json["file"] = file.into();
+        }
+        (key.name.into(), json)
     };
     input.settings().into_iter().map(entry).collect()
 }

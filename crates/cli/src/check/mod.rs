@@ -2,6 +2,7 @@
 
 mod files;
 mod json;
+mod scan;
 mod text;
 
 use std::path::Path;
@@ -225,6 +226,7 @@ pub fn check(args: &CheckArgs) -> ExitCode {
                 Err(message) => session.reject(&message),
             }
         }
+        scan::join_parts(&mut files);
         session.check_files(&files);
     }
     let summary = session.conclude();

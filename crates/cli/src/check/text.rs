@@ -7,6 +7,7 @@ use annotate_snippets::{AnnotationKind, Group, Level, Renderer, Snippet};
 use locksim_check::adviser::{Finding, Severity};
 use locksim_check::input::ValueSource;
 use locksim_check::query::{RequirementKey, Setting};
+use locksim_check::reader::Reading;
 use locksim_check::symptoms::symptom_info;
 use locksim_check::text::excerpt::NOT_MODELED;
 use locksim_check::text::form::{
@@ -153,6 +154,9 @@ fn describe_unchecked(lock: &CheckedLock, entry: &Unchecked) -> String {
     let is_missing = |name| entry.key.as_deref() == Some(name) && name != schema::WORK.name;
     let Some(key) = KEYS.iter().find(|key| is_missing(key.name)) else { return entry.text.clone() };
     let origin = lock.file.map(|file| match lock.input.reading(key) {
+        Some(Reading { file: Some(file), line, remark, .. }) => {
+            format!(" It is set in {file}:{line}, but {remark}.")
+        }
         Some(reading) => {
             let code = file.text[reading.span.clone()].lines().next().unwrap_or_default();
             format!(

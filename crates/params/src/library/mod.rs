@@ -15,7 +15,7 @@ mod set_nx;
 mod settings;
 mod snippet;
 mod spec;
-mod spring;
+mod schedulers;
 pub mod syntax;
 
 mod client_go;

@@ -1,6 +1,6 @@
 //! How a hand-written Redis lock, `SET` with `NX` and an expiry, looks in the usual clients.
 
-use super::spring;
+use super::schedulers;
 use super::syntax::Site::{AfterWord, Argument, Call, Named, Positional};
 use super::syntax::{
     ConfigSyntax, Dialect, ExternalSetting, LockSyntax, OptionSyntax, Reach, Site, ValueSyntax,
@@ -30,7 +30,7 @@ pub static SET_NX: [ConfigSyntax; 5] = [
             DELETE,
             EXPIRE,
         ],
-        shared_options: spring::SCHEDULED,
+        shared_options: schedulers::SPRING,
         ..base(Dialect::Java)
     },
     ConfigSyntax {
@@ -113,7 +113,7 @@ const EXTERNAL: &[ExternalSetting] = &[
 ];
 
 const fn base(dialect: Dialect) -> ConfigSyntax {
-    ConfigSyntax { external: EXTERNAL, ..ConfigSyntax::new(dialect) }
+    ConfigSyntax { external: EXTERNAL, shared_options: schedulers::UNREAD, ..ConfigSyntax::new(dialect) }
 }
 
 const fn set(call: &'static str, evidence: &'static [&'static str]) -> LockSyntax {

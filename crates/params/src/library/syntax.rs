@@ -32,6 +32,8 @@ keyword_enum! {
         NoRelease = "no-release",
         /// A job that waits for its lock without a time limit, instead of skipping its run.
         BlockingJob = "blocking-job",
+        /// A scheduler whose period is not read, and which may decide when the lock is requested.
+        Scheduler = "scheduler",
         /// Patroni's `failsafe_mode`.
         Failsafe = "failsafe",
         /// Patroni on ZooKeeper, where `ttl` is a session timeout that the server caps.

@@ -44,7 +44,7 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
             .reaching(Reach::SoleLock),
     ],
     external: &[
-        ExternalSetting::unless(&LEASE, &["newsession("]).usually_default(),
+        ExternalSetting::unless(&LEASE, &["newsession("]),
         ExternalSetting::unless(&RECHECK, &["concurrency.newmutex(", "concurrency.newlocker("]),
     ],
     templates: &[Template::new(&LEASE, "concurrency.WithTTL({})")],

@@ -1,5 +1,6 @@
 //! How node-redlock is configured in code.
 
+use crate::library::schedulers;
 use crate::library::syntax::Site::{Argument, Call, Named, Positional, Property};
 use crate::library::syntax::{
     ConfigSyntax, Dialect, ExternalSetting, LockSyntax, OptionSyntax, Reach, Site, Template,
@@ -83,6 +84,7 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
         imported(&RENEW_THRESHOLD),
         imported(&NODES),
     ],
+    shared_options: schedulers::UNREAD,
     templates: &[
         Template::new(&RENEW_THRESHOLD, "automaticExtensionThreshold: {}"),
         Template::new(&TRIES, "retryCount: {}").when(|it| it.tries.is_some() && !it.renews()),

@@ -1,5 +1,6 @@
 //! How redis-py is configured in code.
 
+use crate::library::schedulers;
 use crate::library::syntax::Site::{Call, Keyword, Mention, Named, Positional};
 use crate::library::syntax::{
     ConfigSyntax, Dialect, LockSyntax, OptionSyntax, Reach, Template, Unmodeled, ValueSyntax,
@@ -85,6 +86,7 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
         )
         .reaching(Reach::Receiver),
     ],
+    shared_options: schedulers::UNREAD,
     templates: &[
         Template::new(&LEASE, "timeout={}"),
         Template::new(&MAX_WAIT, "blocking_timeout={}").when(|it| it.max_wait.is_some()),

@@ -2,7 +2,7 @@
 
 use std::ops::RangeInclusive;
 
-use crate::library::spring;
+use crate::library::schedulers;
 use crate::library::syntax::Site::{Annotation, Argument, Call, EmptyCall, Named, Positional};
 use crate::library::syntax::{
     ConfigSyntax, Dialect, ExternalSetting, LockSyntax, OptionSyntax, Reach, Template, Unmodeled,
@@ -29,7 +29,7 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
         LockSyntax { receivers: &[], evidence: &["timeunit."], ..method(".lock", 2..=2) },
         LockSyntax { receivers: &[], evidence: &["timeunit."], ..method(".tryLock", 3..=3) },
     ],
-    shared_options: spring::SCHEDULED,
+    shared_options: schedulers::SPRING,
     clients: &["Redisson.create"],
     excerpt_markers: &["setLockWatchdogTimeout", "lockWatchdogTimeout"],
     options: &[

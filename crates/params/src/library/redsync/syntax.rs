@@ -1,5 +1,6 @@
 //! How redsync is configured in code.
 
+use crate::library::schedulers;
 use crate::library::syntax::Site::{Argument, Call, Mention};
 use crate::library::syntax::{
     ConfigSyntax, Dialect, ExternalSetting, LockSyntax, OptionSyntax, Template, Unmodeled,
@@ -48,6 +49,7 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
         ),
     ],
     external: &[ExternalSetting::unless(&LEASE, &[".newmutex("])],
+    shared_options: schedulers::UNREAD,
     templates: &[
         Template::new(&LEASE, "redsync.WithExpiry({})"),
         Template::new(&TRIES, "redsync.WithTries({})").when(|it| it.tries.is_some()),

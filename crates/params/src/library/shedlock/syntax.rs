@@ -1,6 +1,6 @@
 //! How ShedLock is configured in code.
 
-use crate::library::spring;
+use crate::library::schedulers;
 use crate::library::syntax::Site::{Call, Keyword, Named, Positional};
 use crate::library::syntax::{
     ConfigSyntax, Dialect, ExternalSetting, LockScope, LockSyntax, OptionSyntax, Reach, Template,
@@ -119,7 +119,7 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
         )
         .reaching(Reach::AllLocks),
     ],
-    shared_options: spring::SCHEDULED,
+    shared_options: schedulers::SPRING,
     external: &[
         ExternalSetting::unless(&LEASE, &[]),
         ExternalSetting::unless(&EVERY, &[]),
