@@ -57,6 +57,8 @@ keyword_enum! {
         SlowRelease = "slow-release",
         /// A requirement is met with less than the safety margin.
         LowMargin = "low-margin",
+        /// The minimum hold ends so close to the next scheduled run that jitter blocks that run.
+        HoldEqualsPeriod = "hold-equals-period",
         /// Nothing stops another instance from repeating a job that has finished.
         JobCanRepeat = "job-can-repeat",
         /// Each client judges the lock's expiry by its own clock.
@@ -115,6 +117,7 @@ impl FindingId {
             }
             FindingId::StaleCandidate => vec![&schema::RECHECK],
             FindingId::HoldLongerThanPeriod
+            | FindingId::HoldEqualsPeriod
             | FindingId::SkewNotTolerated
             | FindingId::JobCanRepeat => {
                 vec![&schema::HOLD, &schema::EVERY]

@@ -27,7 +27,7 @@ use locksim_view::course::Exercise;
 use locksim_view::diagram;
 use locksim_view::diagram::{Diagram, Placement, Scene, Theme, svg_file};
 use locksim_view::export;
-use locksim_view::text::assumption::{assuming, describe_assumption};
+use locksim_view::text::assumption::describe_assumption;
 use locksim_view::text::library::validation_error;
 use locksim_view::text::limits::{ASSUMPTIONS, caveats, limit_rows};
 use locksim_view::text::search::{SearchSummary, answer_label, describe_bounds, format_run_count};
@@ -288,13 +288,12 @@ fn limits(query: &ResolvedQuery, format: Format) -> String {
                 (LimitKind::Outage, limits.worst_outage().limit),
                 (LimitKind::Failover, limits.failover),
             ];
-            let conditions =
-                assuming(kinds.into_iter().flat_map(|(kind, limit)| {
-                    Assumption::of_limit(query.run(), kind, limit.duration)
-                }));
-            text.extend(
-                (!conditions.is_empty()).then(|| format!("These are the limits{conditions}.\n")),
-            );
+            for (kind, limit) in kinds {
+                for condition in Assumption::of_limit(query.run(), kind, limit.duration) {
+                    let line = describe_assumption(condition) + "\n";
+                    text.extend((!text.contains(&line)).then_some(line));
+                }
+            }
             replace_nbsp(&format!("{text}\n{}", notes.join(" ")))
         }
         Format::Json => {

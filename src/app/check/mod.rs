@@ -17,7 +17,7 @@ use locksim_check::query::{CheckQuery, KeySet};
 use locksim_check::reader::FoundLock;
 use locksim_check::text::form::CheckForm;
 use paste::PasteBox;
-use report::{Answer, Causes, Details};
+use report::{Answer, Details};
 use requests::ReportRequest;
 
 use crate::app::browser;
@@ -168,7 +168,6 @@ pub fn CheckPage() -> impl IntoView {
                     <LatestReport reports let:response><Answer check response /></LatestReport>
                 </Show>
                 <Show when=move || check.has_input.get()><MainField check /></Show>
-                <Causes check current />
                 <Show when=is_valid><LatestReport reports let:response><Details check response /></LatestReport></Show>
             </section>
             <form on:submit=|event| event.prevent_default()>

@@ -39,6 +39,7 @@ pub fn PasteBox(check: CheckState) -> impl IntoView {
         // The answer for an earlier text must not pass for that of a lock that is not modeled.
         if document.locks.is_empty() && previous.is_some() && !text.trim().is_empty() {
             check.has_input.set(false);
+            browser::set_query_string("", false);
         }
         check.text.set(Arc::from(text));
         check.select(same.or(document.locks.first()).cloned());

@@ -4,14 +4,14 @@ use std::sync::Arc;
 
 use leptos::either::Either;
 use leptos::prelude::*;
-use locksim_check::adviser::{Likelihood, Severity};
+use locksim_check::adviser::{Likelihood, PossibleCause, Severity};
 use locksim_check::query::CheckQuery;
-use locksim_check::symptoms::{Cause, symptom_info};
 use locksim_check::text::form::CheckForm;
 use locksim_check::text::{
     AdviceText, Cell, CodeSnippet, FindingText, FixText, LinkedText, Report, Row, Unchecked,
 };
 use locksim_params::Keyword;
+use locksim_params::library::SymptomId;
 
 use super::fields::OfferButton;
 use super::figures::{Figures, Plots};
@@ -21,32 +21,28 @@ use crate::app::browser;
 use crate::app::components::copy_button::CopyButton;
 use crate::app::tasks::worker::Response;
 
-/// The list of possible causes of the user's symptom. Once the report is ready, each cause shows
-/// how likely it is.
+/// The possible causes of the user's symptom, each with its likelihood and a run.
 #[component]
-pub fn Causes(
-    check: CheckState,
-    current: Signal<Option<Arc<Response<ReportRequest>>>>,
-) -> impl IntoView {
-    let symptom = Memo::new(move |_| check.query.read().symptom);
-    let cause = move |(index, cause): (usize, &'static Cause)| {
-        let likelihood = move || current.get().and_then(|it| it.reply.causes.get(index).copied());
+fn Causes(symptom: SymptomId, causes: Vec<PossibleCause>) -> impl IntoView {
+    let item = |PossibleCause { cause, likelihood, run }| {
         view! {
-            <li class:likely=move || likelihood() == Some(Likelihood::Likely)>
-                {cause.text} " " <small>{move || likelihood().map(Likelihood::label)}</small>
+            <li class:likely=likelihood == Likelihood::Likely>
+                {cause.text()} " " <small>{likelihood.label()} ". " <a href=format!("./?{run}")>"Example"</a></small>
             </li>
         }
     };
-    move || {
-        symptom.get().map(|id| {
-            view! {
-                <div class="causes">
-                    <p><a href=format!("incidents.html#{}", id.keyword())>"Your symptom"</a> " has these possible causes, most common first:"</p>
-                    <ol>{symptom_info(id).causes.iter().enumerate().map(cause).collect_view()}</ol>
-                </div>
-            }
-        })
+    view! {
+        <div class="causes">
+            <p><a href=format!("incidents.html#{}", symptom.keyword())>"Your symptom"</a> " has these possible causes, most common first:"</p>
+            <ol>{causes.into_iter().map(item).collect_view()}</ol>
+        </div>
     }
+}
+
+/// The conditions of the numbers above.
+#[component]
+fn ConditionList(conditions: Vec<String>) -> impl IntoView {
+    conditions.into_iter().map(|text| view! { <p class="condition">{text}</p> }).collect_view()
 }
 
 /// The short answer: the headline, where the lock breaks, and what was not checked.
@@ -56,14 +52,14 @@ pub fn Answer(check: CheckState, response: Arc<Response<ReportRequest>>) -> impl
     let (headline, error) =
         (report.headline(), report.findings_of(Severity::Error).next().cloned());
     let limits = report.limits.into_iter().map(|LinkedText { text, .. }| text);
-    let sentences: Vec<String> = (limits.chain(report.results).chain(report.condition))
-        .filter(|text| *text != headline)
-        .collect();
+    let sentences: Vec<String> =
+        limits.chain(report.results).filter(|text| *text != headline).collect();
     let scope = (!report.rows.is_empty()).then_some(" Only timing was checked.");
     view! {
         <h2 class="cap" data-tone=error.is_some().then_some("failure")>{headline}</h2>
         {error.map(|error| view! { <p>{error.explanation}</p> })}
         <p>{sentences.join(" ")} {scope}</p>
+        <ConditionList conditions=report.conditions.answer />
         {report.unchecked.into_iter().map(|entry| view! { <UncheckedItem check query entry /> }).collect_view()}
     }
 }
@@ -79,6 +75,7 @@ pub fn Details(check: CheckState, response: Arc<Response<ReportRequest>>) -> imp
     let notes: Vec<FindingText> = findings_of(Severity::Note).collect();
     let Report { fix, conflict, advice, rows, figures, caption, example_code, assumptions, .. } =
         report.clone();
+    let (causes, conditions) = (report.causes.clone(), report.conditions.clone());
     let fixed = fix.as_ref().map_or(query, |fix| CheckQuery::parse(&fix.query).0);
     let columns = if fix.is_some() { &["now", "after the fix"][..] } else { &["now"] };
     let figures = (!figures.is_empty())
@@ -91,7 +88,8 @@ pub fn Details(check: CheckState, response: Arc<Response<ReportRequest>>) -> imp
     };
     let has_plots = report.unchecked.is_empty() && fixed.lock.profile().expires();
     view! {
-        {fix.map(|fix| view! { <Fix check fix /> })}
+        {query.symptom.filter(|_| !causes.is_empty()).map(|symptom| view! { <Causes symptom causes /> })}
+        {fix.map(|fix| view! { <Fix check fix conditions=conditions.fix /> })}
         {conflict.map(|text| view! { <h3>"No fix"</h3><p>{text}</p> })}
         {first_figures}
         {section("Other errors", findings_of(Severity::Error).skip(1).collect())}
@@ -99,7 +97,7 @@ pub fn Details(check: CheckState, response: Arc<Response<ReportRequest>>) -> imp
         {(!advice.is_empty()).then(|| view! { <h3>"Advice"</h3><ul class="advice">{advice.into_iter().map(|advice| view! { <AdviceItem check advice /> }).collect_view()}</ul> })}
         {later_figures}
         {(!notes.is_empty()).then(|| view! { <details><summary>"Notes (" {notes.len()} ")"</summary><Findings findings=notes /></details> })}
-        {(!rows.is_empty()).then(|| view! { <details><summary>"All limits"</summary><RequirementsTable rows columns /><p class="small">"Each number links to its run."</p></details> })}
+        {(!rows.is_empty()).then(|| view! { <details><summary>"All limits"</summary><RequirementsTable rows columns /><ConditionList conditions=conditions.table /><p class="small">"Each number links to its run."</p></details> })}
         {example_code.filter(|example| example.is_code).map(|example| view! { <details><summary>"Tested example"</summary><Snippet code=CodeSnippet::new(&example.provenance, &example.text) /></details> })}
         {has_plots.then(|| view! { <Plots query=fixed /> })}
         <details>
@@ -129,7 +127,7 @@ fn UncheckedItem(check: CheckState, query: CheckQuery, entry: Unchecked) -> impl
 
 /// The fix and its cost, as a diff of the pasted text where possible.
 #[component]
-fn Fix(check: CheckState, fix: FixText) -> impl IntoView {
+fn Fix(check: CheckState, fix: FixText, conditions: Vec<String>) -> impl IntoView {
     let (FixText { title, gain, costs, query, .. }, label) = (fix.clone(), fix.label());
     let edited = Memo::new(move |_| fix.clone().with_diff(&check.text.read(), &check.input()));
     view! {
@@ -139,6 +137,7 @@ fn Fix(check: CheckState, fix: FixText) -> impl IntoView {
             <p>{move || edited.read().notes.join(" ")}</p>
             {gain.map(|gain| view! { <p><b>"Gain. "</b> {gain}</p> })}
             {(!costs.is_empty()).then(|| view! { <p><b>"Cost. "</b> {costs.join(" ")}</p> })}
+            <ConditionList conditions />
             <p class="small"><CheckLink check query text="Check the new settings" /></p>
         </div>
     }

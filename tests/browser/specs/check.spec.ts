@@ -302,9 +302,11 @@ for (const colorScheme of ["light", "dark"] as const) {
   });
 }
 
-test("the headline states the condition on which a lock tolerates an outage", async ({ page }) => {
+test("the answer states, once, the condition on which a lock tolerates an outage", async ({ page }) => {
   await page.goto("check.html?library=etcd&lease=35&work=1h&outage=15");
-  await expect(headline(page)).toContainText("tolerates an outage of 15 s, assuming that you cap", { timeout: 20_000 });
+  await expect(headline(page)).toContainText("tolerates an outage of 15 s", { timeout: 20_000 });
+  await expect(page.getByText("assumes that you cap")).toHaveCount(1);
+  await expect(page.getByText("assumes that you cap")).toBeInViewport();
   await paste(page).fill("panic: leaseDuration must be greater than renewDeadline");
   await expect(page.getByText("LeaseDuration must exceed RenewDeadline, so that")).toBeVisible();
 });

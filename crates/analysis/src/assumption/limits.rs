@@ -29,6 +29,10 @@ pub enum Condition {
     FastReconnect,
     /// node-redlock's `using()` has not spent any of the lease on retries.
     FirstAttempt,
+    /// The outage is not a restart or a failover of a service that keeps its locks in memory.
+    KeepsLocks,
+    /// Patroni has one address for etcd, and does not divide its timeout among several members.
+    OneEndpoint,
     /// The application, which also renews the lock, stops its leader at the local lease deadline.
     StopsAtExpiry,
     /// The application stops its leader when the library reports a lost lock.
@@ -73,6 +77,7 @@ impl Assumption {
         let interval =
             setup.renewal_interval().saturating_sub(setup.client_rules.keys().renewal_delay);
         let must_stop = kind == LeaderOverlap && !has_own_timer;
+        let survives_outage = kind == Outage && value.covers(Duration::from_millis(1));
         let conditions = [
             (CappedBackoff, uses_grpc && must_reconnect),
             (NewSession, uses(LibraryId::Etcd) && is_brief && matches!(kind, Pause | Outage)),
@@ -88,6 +93,8 @@ impl Assumption {
             (OwnRenewalRetry, has_own_renewal && must_reconnect),
             (FastReconnect, calls_using && must_reconnect),
             (FirstAttempt, calls_using && is_tolerance && params.tries != Some(1)),
+            (KeepsLocks, survives_outage && !setup.profile().persists_locks()),
+            (OneEndpoint, survives_outage && uses(LibraryId::Patroni)),
             (StopsAtExpiry, must_stop && has_own_renewal),
             (StopsOnLoss, must_stop && !has_own_renewal && !uses(LibraryId::Patroni)),
         ];

@@ -31,7 +31,10 @@ pub enum SkipReason {
 
 /// Returns why the settings in `query` do not allow `requirement` to be measured, if they do not.
 pub fn skip_reason(query: &CheckQuery, requirement: Requirement) -> Option<SkipReason> {
-    let mut features = query.unmodeled.iter().filter(|feature| *feature != Unmodeled::Scheduler || !query.lock.workload.repeats());
+    let mut features = query
+        .unmodeled
+        .iter()
+        .filter(|feature| *feature != Unmodeled::Scheduler || !query.lock.workload.repeats());
     let feature = features.find(|feature| affected_by(*feature).contains(&requirement));
     let is_missing = |key: &&Key| query.lacks(key) && depends_on(query, requirement, key);
     let setting = || [&schema::LEASE].into_iter().chain(query.unknown.keys()).find(is_missing);

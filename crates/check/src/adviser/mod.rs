@@ -17,12 +17,12 @@
 //! ```
 
 mod advice;
+mod causes;
 mod conflict;
 mod coverage;
 mod diagnosis;
 mod evidence;
 mod finding;
-mod likelihood;
 mod propose;
 mod requirement;
 mod risks;
@@ -33,12 +33,13 @@ mod tuning;
 mod waiting;
 
 pub use advice::Advice;
+pub use causes::{Likelihood, PossibleCause, possible_causes};
 pub use conflict::Conflict;
 pub use coverage::SkipReason;
 pub use diagnosis::Diagnosis;
 pub use evidence::{Evidence, replay_with_settings};
 pub use finding::Finding;
-pub use likelihood::{Likelihood, likelihoods};
+use locksim_model::protocol::Protocol;
 use locksim_model::{Duration, JobTrigger, OutageMode, Outcome};
 use locksim_params::library::syntax::Unmodeled;
 use locksim_params::{Params, Resolved, schema};
@@ -219,10 +220,16 @@ impl Assessment {
         advice.extend(
             split_brain.and_then(|finding| Advice::for_finding(finding.id, &current.query)),
         );
+        let has_fix = |advice: &Advice| propose(&advice.query.run(), current.required).is_some();
+        let mut alternatives = Advice::alternatives(&current.query);
+        // The clients of these services renew by themselves, so that is the usual fix for long work.
+        let has_sessions = matches!(current.query.lock.profile().protocol, Protocol::Sessions(_));
         if self.conflict.is_some() {
-            let has_fix =
-                |advice: &Advice| propose(&advice.query.run(), current.required).is_some();
-            advice.extend(Advice::alternatives(&current.query).find(has_fix));
+            advice.extend(alternatives.find(has_fix));
+        } else if has_sessions && current.finding(FindingId::LeaseShorterThanWork).is_some() {
+            advice.extend(
+                alternatives.find(|advice| advice.key == &schema::RENEW && has_fix(advice)),
+            );
         }
         advice.sort_by_key(|advice| advice.key == &schema::STORAGE);
         self.advice = advice;

@@ -26,7 +26,7 @@ const A: ClientId = ClientId::A;
 const B: ClientId = ClientId::B;
 
 /// The violations that show that two clients had the lock, or worked as if they had it.
-const SHARED_LOCK: &[Property] = &[
+pub const SHARED_LOCK: &[Property] = &[
     Property::LostUpdate,
     Property::Duplicate,
     Property::WorkOverlap,
@@ -45,6 +45,7 @@ pub fn risks(query: &CheckQuery, required: RequiredValues) -> Vec<Finding> {
     let lock = Scenarios { query, required, base };
     let runs = [
         (FindingId::StaleCandidate, lock.stale_candidate()),
+        (FindingId::HoldEqualsPeriod, lock.jittery_job()),
         (FindingId::JobCanRepeat, lock.repeated_job()),
         (FindingId::ClientClocks, lock.fast_clock()),
         (FindingId::UncheckedRelease, lock.foreign_release()),
@@ -153,6 +154,25 @@ impl Scenarios<'_> {
         let faults = [partition.with_start(at(SECOND)), shutdown.with_start(at(lease * 3))].into();
         let work = if self.params().workload.is_leader() { self.params().work } else { lease * 4 };
         if_violates(Params { clients: 3, faults, work, ..self.params() }, SHARED_LOCK)
+    }
+
+    fn jittery_job(&self) -> Option<Resolved> {
+        const SEED_COUNT: u32 = 16;
+        let params = self.params();
+        let is_close = params.hold + SECOND / 10 > params.every
+            && Requirement::Period.applies_to(self.setup())
+            && skip_reason(self.query, Requirement::Period).is_none()
+            && !self.required.measure(Requirement::Period, &self.base).fails();
+        let run = Params {
+            work: SECOND / 10,
+            jitter: SECOND / 50,
+            starts: params.starts.with(B, Duration::ZERO),
+            ..params
+        };
+        is_close.then(|| {
+            (0..SEED_COUNT)
+                .find_map(|seed| if_violates(Params { seed, ..run }, &[Property::MissedJob]))
+        })?
     }
 
     fn repeated_job(&self) -> Option<Resolved> {

@@ -60,7 +60,9 @@ impl LockKind {
 
     /// Returns whether the option of `reading` applies to all locks of its client.
     pub fn is_client_wide(self, reading: &Reading) -> bool {
-        self.syntax.all_options().any(|option| option.name == reading.name && option.reach == Reach::AllLocks)
+        self.syntax
+            .all_options()
+            .any(|option| option.name == reading.name && option.reach == Reach::AllLocks)
     }
 
     /// Returns whether the reader finds the setting `key` if a text has it.
@@ -163,7 +165,9 @@ impl FoundLock {
             .map_or("service=redis".into(), |id| format!("library={}", id.keyword()));
         let pairs = pairs.map(|(key, value)| format!("{}={value}", key.name));
         // A stated workload says whether the scheduler in the text runs this lock.
-        let is_open = |feature: &Unmodeled| *feature != Unmodeled::Scheduler || !except.contains(&schema::WORKLOAD);
+        let is_open = |feature: &Unmodeled| {
+            *feature != Unmodeled::Scheduler || !except.contains(&schema::WORKLOAD)
+        };
         let unmodeled = KeywordSet::EMPTY.with(self.unmodeled.iter().filter(is_open));
         pairs
             .chain(gap)
@@ -231,7 +235,8 @@ impl<'a> Scan<'a> {
         let source = &scan.source;
         let has_value = |option: &Occurrence| {
             let is_decisive = file.is_none() || option.option.key == Some(&schema::LEASE);
-            file.is_none() && !option.value.is_empty() || is_decisive && interpret(source, option).is_some()
+            file.is_none() && !option.value.is_empty()
+                || is_decisive && interpret(source, option).is_some()
         };
         scan.locks.retain(|lock| {
             let is_switched_on =
@@ -502,11 +507,16 @@ impl<'a> Scan<'a> {
     }
 
     fn role_of_excerpt(&self, readings: &[Reading], absent: KeySet) -> Role {
-        let is_default = |reading: &Reading| reading.key == Some(&schema::LEASE) && self.kind.is_client_wide(reading);
+        let is_default = |reading: &Reading| {
+            reading.key == Some(&schema::LEASE) && self.kind.is_client_wide(reading)
+        };
         let is_flag = |reading: &Reading| self.source.text[reading.span.clone()].starts_with("--");
         if readings.iter().any(is_default) {
             Role::Defaults
-        } else if self.kind.syntax.switches.is_empty() || absent != KeySet::default() || !readings.iter().all(is_flag) {
+        } else if self.kind.syntax.switches.is_empty()
+            || absent != KeySet::default()
+            || !readings.iter().all(is_flag)
+        {
             Role::Lock
         } else if readings.is_empty() {
             Role::Switch
@@ -592,7 +602,11 @@ impl<'a> Scan<'a> {
         FoundLock {
             signature: [source.before(site.name, 2), name].join(" "),
             kind: self.kind,
-            role: if site.call.is_some() { Role::Lock } else { self.role_of_excerpt(&readings, absent) },
+            role: if site.call.is_some() {
+                Role::Lock
+            } else {
+                self.role_of_excerpt(&readings, absent)
+            },
             lines: source.line(site.scope.start)
                 ..=source.line(site.scope.end.saturating_sub(1).max(site.name)),
             assumed,

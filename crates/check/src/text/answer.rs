@@ -4,20 +4,21 @@ use locksim_analysis::assumption::Assumption;
 use locksim_model::limits::LimitValue;
 use locksim_model::{ClientId, Duration, FaultKind, JobTrigger, OutageMode, Setup, WorkloadKind};
 use locksim_params::library::syntax::Unmodeled;
-use locksim_params::{Key, Keyword, ranges, schema};
+use locksim_params::library::{LibraryId, SymptomId};
+use locksim_params::{Keyword, ranges, schema};
 use locksim_view::Resource;
-use locksim_view::text::assumption::assuming;
 use locksim_view::text::limits::format_exact_nowrap;
 use locksim_view::text::{capitalize, format_approx, join_with_and};
 
 use super::changes::setting_name;
 use super::findings::{after_crash, describe_requirement};
-use super::form::format_setting_for_prose;
 use super::table::rounded_limit;
 use super::tradeoffs::describe_lost_runs;
 use super::{LinkedText, Unchecked};
-use crate::adviser::{Assessment, Diagnosis, FindingId, Requirement, SkipReason};
+use crate::adviser::{Diagnosis, FindingId, Requirement, SkipReason};
 use crate::query::{CheckQuery, RequirementKey, Setting};
+
+const WRONG_THREAD: &str = "Not checked: whether unlock() came from a different thread, or from one that never held the lock, because threads are not modeled.";
 
 /// Returns the sentences that say where the lock breaks, each with its run if it has one.
 pub fn limits(diagnosis: &Diagnosis) -> Vec<LinkedText> {
@@ -48,8 +49,11 @@ fn exclusion_limit(diagnosis: &Diagnosis) -> Option<LinkedText> {
     let (requirement, limit) = limits.find_map(|requirement| {
         Some((requirement, rounded_limit(requirement, diagnosis.measurement(requirement)?)?))
     })?;
-    let limit = format_exact_nowrap(limit) + &assuming(diagnosis.assumptions(requirement));
-    let text = match (requirement, diagnosis.query.lock.workload) {
+    let (limit, query) = (format_exact_nowrap(limit), &diagnosis.query);
+    let text = match (requirement, query.lock.workload) {
+        (Requirement::Work, WorkloadKind::Cron) if expires_between_runs(query) => format!(
+            "Two runs can overlap if work and pauses exceed the period, or {limit} if one starts late or by hand."
+        ),
         (Requirement::Work, WorkloadKind::Cron) => {
             format!("Two runs can overlap if work and pauses exceed {limit}.")
         }
@@ -69,6 +73,16 @@ fn exclusion_limit(diagnosis: &Diagnosis) -> Option<LinkedText> {
     })
 }
 
+/// Returns whether no instance of a job is due or still waiting when its lease expires.
+fn expires_between_runs(query: &CheckQuery) -> bool {
+    let (run, lock) = (query.run(), &query.lock);
+    run.setup().workload.trigger() == Some(JobTrigger::Cron)
+        && run.setup().granted_lease() < lock.every
+        && lock.max_wait < Some(lock.lease)
+        && !lock.once
+        && !query.unmodeled.contains(Unmodeled::BlockingJob)
+}
+
 fn failover_limit(diagnosis: &Diagnosis) -> Option<LinkedText> {
     let failover = diagnosis.measurement(Requirement::FailoverTime)?;
     // A finding says the same, with its cause.
@@ -83,8 +97,6 @@ fn failover_limit(diagnosis: &Diagnosis) -> Option<LinkedText> {
         LimitValue::Unbounded => "until someone releases the lock".into(),
         LimitValue::Impossible | LimitValue::Unknown => return None,
     };
-    let assumptions = diagnosis.assumptions(Requirement::FailoverTime);
-    let time = time + &assuming(assumptions.clone());
     let cause = capitalize(after_crash(&diagnosis.query.lock));
     let text = match diagnosis.query.lock.workload {
         WorkloadKind::Cron if failover.base.params().every == *ranges::EVERY.end() => {
@@ -92,15 +104,7 @@ fn failover_limit(diagnosis: &Diagnosis) -> Option<LinkedText> {
                 .into()
         }
         WorkloadKind::Cron => match diagnosis.runs_lost_by_crash() {
-            Some(count) => {
-                let timers =
-                    (!diagnosis.is_stated(Requirement::Skew)).then_some(Assumption::AlignedTimers);
-                format!(
-                    "{cause}, the job misses {}{}.",
-                    describe_lost_runs(count),
-                    assuming(assumptions.into_iter().chain(timers))
-                )
-            }
+            Some(count) => format!("{cause}, the job misses {}.", describe_lost_runs(count)),
             None => format!("{cause}, the job does not run {time}."),
         },
         WorkloadKind::Leader => format!("{cause}, there is no leader {time}."),
@@ -111,63 +115,14 @@ fn failover_limit(diagnosis: &Diagnosis) -> Option<LinkedText> {
 
 /// Says that only the application prevents split brain, if the library does not.
 fn overlap_limit(diagnosis: &Diagnosis) -> Option<LinkedText> {
-    let assumptions = diagnosis.assumptions(Requirement::Partition);
     let is_conditional = diagnosis.limit(Requirement::Partition)?.is_zero()
-        && assumptions.contains(&Assumption::OwnLeaseTimer);
-    let text = format!("A partition causes no split brain{}.", assuming(assumptions));
-    is_conditional.then_some(LinkedText { text, query: None })
-}
-
-/// Names the assumed settings on which the answer depends, if there are any.
-pub fn condition(diagnosis: &Diagnosis) -> Option<String> {
-    let lock = &diagnosis.query.lock;
-    let matters = |key: &&Key| {
-        let mut shown = diagnosis
-            .measurements
-            .iter()
-            .map(|entry| entry.0)
-            .filter(|requirement| is_prominent(diagnosis, *requirement));
-        shown.any(|requirement| diagnosis.assumed_settings(requirement).any(|other| other == *key))
-    };
-    let describe = |key| {
-        let setting = Setting::of(key, lock);
-        let value = format_setting_for_prose(&setting, lock);
-        if key == &schema::ABORT {
-            format!("the work stops on {value}")
-        } else {
-            format!("{} is the default ({value})", setting_name(&setting))
-        }
-    };
-    let keys: Vec<&Key> = diagnosis.query.assumed.keys().filter(matters).collect();
-    let clauses: Vec<String> = keys.iter().copied().map(describe).collect();
-    let names: Vec<String> = keys.iter().map(|key| format!("{}=…", key.name)).collect();
-    let names = join_with_and(&names);
-    let open = if diagnosis.is_incomplete() {
-        format!(" Until you state {names}, a missed requirement counts as not checked.")
-    } else {
-        format!(" Otherwise, state {names}")
-    };
-    (!clauses.is_empty()).then(|| format!("This holds if {}.{open}", join_with_and(&clauses)))
-}
-
-/// Says what a fix relies on, unless its gain does, and what can no longer be checked after it.
-pub fn conditions_of_fix(assessment: &Assessment, has_gain: bool) -> Vec<String> {
-    let (fixed, before) = (assessment.after_fix(), unchecked(&assessment.current));
-    let requirements = assessment
-        .fixed_findings()
-        .filter_map(|finding| finding.requirement)
-        .filter(|requirement| !has_gain || !Requirement::TOLERANCES.contains(requirement));
-    let clause = assuming(requirements.flat_map(|requirement| fixed.assumptions(requirement)));
-    let open = unchecked(fixed).into_iter().filter(|entry| !before.contains(entry));
-    (!clause.is_empty())
-        .then(|| format!("That is enough{clause}."))
-        .into_iter()
-        .chain(open.map(|entry| entry.text))
-        .collect()
+        && diagnosis.assumptions(Requirement::Partition).contains(&Assumption::OwnLeaseTimer);
+    is_conditional
+        .then(|| LinkedText { text: "A partition causes no split brain.".into(), query: None })
 }
 
 /// Returns whether the short answer covers `requirement`.
-fn is_prominent(diagnosis: &Diagnosis, requirement: Requirement) -> bool {
+pub fn is_prominent(diagnosis: &Diagnosis, requirement: Requirement) -> bool {
     diagnosis.is_stated(requirement)
         || matches!(
             requirement,
@@ -190,13 +145,12 @@ pub fn meets_requirements(diagnosis: &Diagnosis) -> bool {
 /// Names the stated requirements that are met, and those that are missed without a finding of their
 /// own, because it is allowed or follows from another.
 pub fn requirement_results(diagnosis: &Diagnosis) -> Vec<String> {
-    let (mut met, mut missed, mut assumptions) = (Vec::new(), Vec::new(), Vec::new());
+    let (mut met, mut missed) = (Vec::new(), Vec::new());
     for (requirement, measurement) in
         diagnosis.measurements.iter().filter(|entry| diagnosis.is_stated(entry.0))
     {
         let goal = describe_requirement(diagnosis, *requirement);
         if !measurement.fails() {
-            assumptions.extend(diagnosis.assumptions(*requirement));
             met.push(match requirement {
                 Requirement::Work if diagnosis.query.lock.once => {
                     format!("keeps runs apart for {goal}")
@@ -216,14 +170,14 @@ pub fn requirement_results(diagnosis: &Diagnosis) -> Vec<String> {
     }
     let is_protected = diagnosis.protection.is_some_and(|protection| !protection.fails())
         && diagnosis.finding(FindingId::LockNotNeeded).is_none();
-    let sentence = |start, parts: &[String], end: &str| {
-        (!parts.is_empty()).then(|| format!("{start} {}{end}.", join_with_and(parts)))
+    let sentence = |start, parts: &[String]| {
+        (!parts.is_empty()).then(|| format!("{start} {}.", join_with_and(parts)))
     };
     let protection =
         is_protected.then(|| "Your storage check rejects a stale or repeated request.".into());
     [
-        sentence("The lock", &met, &assuming(assumptions)),
-        sentence("Missed:", &missed, ""),
+        sentence("The lock", &met),
+        sentence("Missed:", &missed),
         repetition_by_pause(diagnosis),
         protection,
     ]
@@ -290,11 +244,15 @@ pub fn unchecked(diagnosis: &Diagnosis) -> Vec<Unchecked> {
             key,
         }
     };
-    firsts.map(|(_, entry)| describe(entry.1)).collect()
+    let threads = query.symptom == Some(SymptomId::LockNotOwned)
+        && query.lock.library == Some(LibraryId::Redisson);
+    let threads = threads.then(|| Unchecked { text: WRONG_THREAD.into(), key: None });
+    firsts.map(|(_, entry)| describe(entry.1)).chain(threads).collect()
 }
 
-fn subject(query: &CheckQuery, requirement: Requirement) -> String {
-    let name = match requirement {
+/// Returns what a requirement is about, such as "outages".
+pub fn requirement_name(requirement: Requirement) -> &'static str {
+    match requirement {
         Requirement::LibraryRules => "the library’s rules",
         Requirement::Work => "the work",
         Requirement::Attempts => "the acquire timeout",
@@ -304,7 +262,11 @@ fn subject(query: &CheckQuery, requirement: Requirement) -> String {
         Requirement::Outage => "outages",
         Requirement::FailoverTime => "the failover time",
         Requirement::Partition => "split brain",
-    };
+    }
+}
+
+fn subject(query: &CheckQuery, requirement: Requirement) -> String {
+    let name = requirement_name(requirement);
     let value = requirement.key().and_then(|key| query.requirements.get(key));
     value.map_or(name.into(), |value| format!("{name} of {}", format_exact_nowrap(value)))
 }

@@ -122,10 +122,10 @@ fn describe_reading(reading: &Reading, lock: &FoundLock) -> String {
     let Some(key) = reading.key else { return format!("{}: not modeled", reading.name) };
     let params = lock.query().lock;
     let setting = Setting::of(key, &params);
-    let value = reading
-        .value
-        .as_ref()
-        .map_or(format!("unknown, because {}", reading.remark), |_| format_setting_for_prose(&setting, &params));
+    let value =
+        reading.value.as_ref().map_or(format!("unknown, because {}", reading.remark), |_| {
+            format_setting_for_prose(&setting, &params)
+        });
     format!("{}: {value}", setting.name())
 }
 

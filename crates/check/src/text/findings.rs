@@ -7,7 +7,6 @@ use locksim_params::library::NoteTopic;
 use locksim_params::library::syntax::Unmodeled;
 use locksim_params::{Keyword, Params, Resolved, ranges, schema};
 use locksim_view::Resource;
-use locksim_view::text::assumption::assuming;
 use locksim_view::text::library::{child_process_caveat, validation_error};
 use locksim_view::text::limits::{format_exact_nowrap, outage_condition, round_down, round_up};
 use locksim_view::text::{backend_name, capitalize};
@@ -129,7 +128,7 @@ fn describe_violation(query: &CheckQuery) -> &'static str {
     match (query.requirements.protects, query.is_protected()) {
         (Some(Resource::Data), Some(false)) => "a write can be lost",
         (Some(Resource::Effect), Some(false)) => "a payment or message can be repeated",
-        _ => "two clients work at the same time",
+        _ => "two clients can work at the same time",
     }
 }
 
@@ -224,13 +223,13 @@ impl Context<'_> {
                 let tight = self.finding.requirement.unwrap_or(Requirement::Work);
                 wording(
                     "the safety margin is small",
-                    format!(
-                        "Your settings tolerate {}, but not 50% more{}.",
-                        self.required(tight),
-                        assuming(self.diagnosis.assumptions(tight))
-                    ),
+                    format!("Your settings tolerate {}, but not 50% more.", self.required(tight),),
                 )
             }
+            FindingId::HoldEqualsPeriod => wording(
+                "your minimum hold can block the next run",
+                "It ends just as the job is due again, so a few milliseconds of jitter skip that run.",
+            ),
             FindingId::JobCanRepeat => self.repeated_job(&period),
             FindingId::ClientClocks => wording(
                 "an instance with a fast clock can take a lock that is still held",
@@ -332,22 +331,11 @@ impl Context<'_> {
                 format_exact_nowrap(shortfall)
             ),
         };
-        let is_rare = self.lock.workload.trigger() == Some(JobTrigger::Cron)
-            && work < self.params.every
-            && !self.diagnosis.query.unmodeled.contains(Unmodeled::BlockingJob);
-        let rival = if is_rare {
-            " The next run is not due by then, so that takes a late or manual start."
-        } else {
-            ""
-        };
         let (lease, violation) =
             (format_exact_nowrap(lease), describe_violation(&self.diagnosis.query));
         wording(
             summary,
-            format!(
-                "The {lease} lease is never renewed. If another client acquires the lock after that, {violation}.{rival}{}",
-                self.session_cap()
-            ),
+            format!("The {lease} lease is never renewed, so {violation}.{}", self.session_cap()),
         )
     }
 
@@ -415,9 +403,8 @@ impl Context<'_> {
         let condition = mode.map(|it| format!(" {}", outage_condition(it))).unwrap_or_default();
         let explanation = match self.limit(requirement) {
             LimitValue::Finite(it) if round_down(it) > Duration::ZERO => format!(
-                "In the worst case, your settings tolerate only {}{condition}{}.{}",
+                "In the worst case, your settings tolerate only {}{condition}.{}",
                 self.tolerance(requirement),
-                assuming(self.diagnosis.assumptions(requirement)),
                 // A cap that the user has not stated is among the assumptions.
                 self.params.max_session.map(|_| self.session_cap()).unwrap_or_default()
             ),

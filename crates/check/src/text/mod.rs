@@ -5,6 +5,7 @@
 
 mod answer;
 mod changes;
+mod conditions;
 pub mod excerpt;
 mod findings;
 pub mod form;
@@ -16,6 +17,7 @@ mod tradeoffs;
 
 pub use answer::describe_reason;
 pub(super) use changes::{describe_change, duration_name};
+pub use conditions::Conditions;
 pub use findings::FindingText;
 use locksim_model::{AbortPolicy, ClientId};
 use locksim_params::library::NoteTopic;
@@ -25,7 +27,7 @@ use locksim_view::text::limits::{ASSUMPTIONS, caveats};
 use serde::{Deserialize, Serialize};
 pub use table::{Cell, Row};
 
-use crate::adviser::{Assessment, Diagnosis, Likelihood, Severity, likelihoods};
+use crate::adviser::{Assessment, Diagnosis, PossibleCause, Severity, possible_causes};
 
 /// New durations and counts that are safe by themselves.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -101,8 +103,8 @@ pub struct Report {
     /// Whether there are stated requirements, all are met, and there is no error or warning. The
     /// first of the `results` then names them.
     pub is_met: bool,
-    /// The assumed settings on which the answer depends.
-    pub condition: Option<String>,
+    /// What the numbers rely on.
+    pub conditions: Conditions,
     /// What was not checked.
     pub unchecked: Vec<Unchecked>,
     /// The fix, if there is one.
@@ -117,8 +119,8 @@ pub struct Report {
     pub figures: Vec<LinkedText>,
     /// The caption of the timelines. Empty if there are none.
     pub caption: String,
-    /// The likelihood of each cause of the user's symptom, given the user's values.
-    pub causes: Vec<Likelihood>,
+    /// The causes that the user's symptom can have with this lock, most common first.
+    pub causes: Vec<PossibleCause>,
     /// The complete example code with the settings after the fix, unless they have errors.
     pub example_code: Option<LibraryConfig>,
     /// The assumptions behind the numbers.
@@ -162,6 +164,7 @@ impl Report {
             && [&schema::LEASE, &schema::EVERY, &schema::RENEW]
                 .iter()
                 .all(|key| !fixed.query.lacks(key));
+        let fix = FixText::of(assessment);
         Report {
             findings: current
                 .findings
@@ -171,9 +174,12 @@ impl Report {
             limits,
             results: answer::requirement_results(current),
             is_met,
-            condition: answer::condition(current),
+            conditions: Conditions::of(
+                assessment,
+                fix.as_ref().is_some_and(|fix| fix.gain.is_some()),
+            ),
             unchecked: answer::unchecked(current),
-            fix: FixText::of(assessment),
+            fix,
             conflict: assessment
                 .conflict
                 .map(|conflict| recommendations::describe_conflict(&conflict, current)),
@@ -183,7 +189,7 @@ impl Report {
                 .map(|run| answer::caption(&current.query, run.run().setup()))
                 .unwrap_or_default(),
             figures,
-            causes: likelihoods(current),
+            causes: possible_causes(current),
             example_code: library_config(&fixed.query.run()).filter(|_| is_complete),
             assumptions: assumptions(fixed),
         }
@@ -226,8 +232,9 @@ fn assumptions(diagnosis: &Diagnosis) -> Vec<String> {
     });
     let renewal =
         lock.notes_on(NoteTopic::Renewal).filter(|_| lock.renewal() != RenewalChoice::Off);
+    // For a leader, this is among the conditions.
     let stops =
-        setup.workload.kind().is_leader() || setup.abort_policy(ClientId::A) != AbortPolicy::Never;
+        !setup.workload.kind().is_leader() && setup.abort_policy(ClientId::A) != AbortPolicy::Never;
     let abort = stops.then_some(
         "The runs assume that your code stops working when it learns that the lock is lost. Otherwise, two clients can work at the same time until it is done.",
     );

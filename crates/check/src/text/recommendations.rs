@@ -5,13 +5,12 @@ use locksim_model::limits::LimitValue;
 use locksim_params::library::{NoteTopic, SymptomId, Unit};
 use locksim_params::schema::{self, name};
 use locksim_params::{Key, Params, RenewalChoice, ShutdownMode};
-use locksim_view::text::assumption::assuming;
 use locksim_view::text::limits::{format_exact_nowrap, round_down, round_up};
 use locksim_view::text::service_text;
 
-use super::answer::conditions_of_fix;
+use super::answer::unchecked;
 use super::changes::{describe_values, remedy_title};
-use super::findings::describe_requirement;
+use super::findings::{FindingText, describe_requirement};
 use super::recipes::storage_advice;
 use super::tradeoffs::{describe_gain, describe_tradeoffs};
 use super::{AdviceText, CodeSnippet, FixText};
@@ -36,7 +35,7 @@ impl FixText {
                 .collect(),
             notes: notes
                 .map(String::from)
-                .chain(conditions_of_fix(assessment, gain.is_some()))
+                .chain(left_open(&assessment.current, proposed))
                 .collect(),
             gain,
             costs: describe_tradeoffs(&assessment.current, proposed),
@@ -77,6 +76,19 @@ impl FixText {
         });
         FixText { code: hunks.collect(), ..self }
     }
+}
+
+/// Says how a fix falls short, and what can no longer be checked after it. Neither is a cost.
+fn left_open(current: &Diagnosis, proposed: &Diagnosis) -> Vec<String> {
+    let late =
+        proposed.finding(FindingId::LateStepDown).filter(|late| current.finding(late.id).is_none());
+    let remaining = proposed.finding(FindingId::LowMargin).into_iter().chain(late);
+    let before = unchecked(current);
+    let open = unchecked(proposed).into_iter().filter(|entry| !before.contains(entry));
+    remaining
+        .map(|finding| format!("Even then, {}.", FindingText::of(finding, proposed).summary))
+        .chain(open.map(|entry| entry.text))
+        .collect()
 }
 
 /// Returns what the user has to know in order to change the setting `key`.
@@ -145,19 +157,16 @@ pub fn describe_conflict(conflict: &Conflict, current: &Diagnosis) -> String {
     if best.limit.duration == LimitValue::Unknown {
         return format!("The model cannot determine whether any durations allow for {goal}.");
     }
-    let stated =
-        Requirement::TOLERANCES.into_iter().filter(|tolerance| current.is_stated(*tolerance));
-    let assumed = assuming(stated.flat_map(|tolerance| current.assumptions(tolerance)));
     let drift = current
         .measurement(Requirement::Skew)
         .map_or("", |_| " That allows for timers that drift apart.");
     match best.limit.duration.finite().filter(|_| current.is_stated(requirement)) {
         Some(time) if requirement.is_upper_bound() => format!(
-            "No durations allow {goal} and meet your other requirements. The fastest failover takes {}, {condition}{assumed}.{drift}",
+            "No durations allow {goal} and meet your other requirements. The fastest failover takes {}, {condition}.{drift}",
             format_exact_nowrap(round_up(time))
         ),
         Some(limit) => format!(
-            "No durations allow for {goal}. The most that any achieve is {}{assumed}.",
+            "No durations allow for {goal}. The most that any achieve is {}.",
             format_exact_nowrap(round_down(limit))
         ),
         None if current.is_stated(requirement) => format!("No durations allow for {goal}."),
@@ -185,10 +194,12 @@ impl AdviceText {
             }
             _ => remedy_title(key, lock) + ".",
         };
-        let rest = Diagnosis::of(&advice.query)
-            .may_have_errors()
-            .then_some("This change alone is not enough.");
-        let explanation = notes_on_change(key, lock).chain(rest).collect::<Vec<&str>>().join(" ");
+        let title = if Diagnosis::of(&advice.query).may_have_errors() {
+            format!("{} (this alone is not enough).", title.trim_end_matches('.'))
+        } else {
+            title
+        };
+        let explanation = notes_on_change(key, lock).collect::<Vec<&str>>().join(" ");
         AdviceText { title, explanation, query: Some(advice.query.print()), example: None }
     }
 

@@ -6,7 +6,6 @@ use locksim_model::{Duration, StorageCheckKind};
 use locksim_params::library::NoteTopic;
 use locksim_params::{Resolved, ranges};
 use locksim_view::Resource;
-use locksim_view::text::assumption::assuming;
 use locksim_view::text::limits::{format_exact_nowrap, outage_condition, round_down, round_up};
 use serde::{Deserialize, Serialize};
 
@@ -142,13 +141,10 @@ fn format_limit(requirement: Requirement, measurement: &Measurement) -> String {
 fn note(assessment: &Assessment, requirement: Requirement, current: &Measurement) -> String {
     let run = assessment.after_fix().query.run();
     let (lock, setup) = (run.params(), run.setup());
-    // Assessment about a limit would be noise to someone who has not asked for that limit.
+    // A note about a limit would be noise to someone who has not asked for that limit.
     let notes_on = |topic| lock.notes_on(topic).filter(|_| current.required.is_some());
     let notes: Vec<&str> = match requirement {
         Requirement::Outage => {
-            let restart = (!setup.profile().persists_locks()).then_some(
-                "This excludes restarts and failovers in which the service loses the lock.",
-            );
             let is_unlimited = |it: &Diagnosis| {
                 let lease = it.query.run().setup().profile().lease();
                 let work = it.query.required_value(RequirementKey::Work);
@@ -158,7 +154,7 @@ fn note(assessment: &Assessment, requirement: Requirement, current: &Measurement
                         .is_some_and(|it| it.limit.duration == LimitValue::Unbounded)
             };
             let unlimited = columns(assessment).any(is_unlimited).then_some("“Unlimited” means that the work ends before the lease can expire. Nobody can acquire the lock during the outage.");
-            unlimited.into_iter().chain(restart).chain(notes_on(NoteTopic::Outage)).collect()
+            unlimited.into_iter().chain(notes_on(NoteTopic::Outage)).collect()
         }
         Requirement::FailoverTime if setup.workload.kind().is_scheduled() => {
             vec![match assessment.current.query.longest_gap {
@@ -195,14 +191,7 @@ fn note(assessment: &Assessment, requirement: Requirement, current: &Measurement
         | Requirement::Partition
         | Requirement::Pause => Vec::new(),
     };
-    let [before, after] = [&assessment.current, assessment.after_fix()]
-        .map(|column| assuming(column.assumptions(requirement)));
-    let conditions = [
-        (!before.is_empty()).then(|| format!("This is the limit{before}.")),
-        (!after.is_empty() && after != before)
-            .then(|| format!("After the fix, it is the limit{after}.")),
-    ];
-    conditions.iter().flatten().map(String::as_str).chain(notes).collect::<Vec<&str>>().join(" ")
+    notes.join(" ")
 }
 
 fn protection_row(assessment: &Assessment) -> Option<Row> {

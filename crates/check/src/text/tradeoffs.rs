@@ -2,7 +2,6 @@
 
 use locksim_params::ranges;
 use locksim_params::schema::{self, name};
-use locksim_view::text::assumption::assuming;
 use locksim_view::text::capitalize;
 use locksim_view::text::limits::{format_exact_nowrap, round_up};
 
@@ -21,15 +20,17 @@ pub fn describe_tradeoffs(current: &Diagnosis, proposed: &Diagnosis) -> Vec<Stri
     let per_setting = changed_settings(&current.query.lock, &proposed.query.lock)
         .into_iter()
         .filter_map(|it| setting_cost(it, current, proposed));
-    let is_new = |id| current.finding(id).is_none() || id == FindingId::LowMargin;
-    // A slower failover has a sentence of its own.
-    let is_cost = |finding: &&Finding| {
-        let matters = finding.severity != Severity::Note
-            || [FindingId::WorkAfterLockLoss, FindingId::LateStepDown].contains(&finding.id);
-        matters && is_new(finding.id) && finding.id != FindingId::SlowFailover
+    let [before, after] = [current, proposed].map(|lock| lock.limit(Requirement::FailoverTime));
+    let is_cost = |finding: &&Finding| match finding.id {
+        _ if current.finding(finding.id).is_some() => false,
+        // A slower failover and a lower tolerance have sentences of their own.
+        FindingId::SlowFailover | FindingId::LowMargin => false,
+        // Unless the lock now ends sooner, the runs differ only in the phase of the renewals.
+        FindingId::WorkAfterLockLoss => after < before,
+        _ => finding.severity != Severity::Note,
     };
-    let new_warnings = proposed.findings.iter().filter(is_cost).map(|it| {
-        let text = FindingText::of(it, proposed);
+    let new_warnings = proposed.findings.iter().filter(is_cost).map(|finding| {
+        let text = FindingText::of(finding, proposed);
         format!("{} {}", text.title(), text.explanation)
     });
     slower_failover(current, proposed)
@@ -70,12 +71,7 @@ pub fn describe_gain(current: &Diagnosis, proposed: &Diagnosis) -> Option<String
         let room = drift_tolerance(&proposed.query.run())
             .filter(|percent| *percent > 0 && drift(current, proposed).is_none())
             .map(|percent| format!(" The lease leaves {percent}% of room for clock drift."));
-        format!(
-            "The leader then survives {}{}.{}",
-            gains.join(", and "),
-            assuming(faults.iter().flat_map(|fault| proposed.assumptions(fault.0))),
-            room.unwrap_or_default()
-        )
+        format!("The leader then survives {}.{}", gains.join(", and "), room.unwrap_or_default())
     })
 }
 
@@ -125,7 +121,9 @@ fn slower_failover(current: &Diagnosis, proposed: &Diagnosis) -> Option<String> 
             it.name
         )
     });
-    let is_open = proposed.query.requirements.failover_time.is_none() && after > before * 2;
+    let is_open = proposed.query.requirements.failover_time.is_none()
+        && after > before * 2
+        && current.finding(FindingId::SlowFailover).is_none();
     let hint = if is_open {
         " If that is too long, state the failover time that you accept (wait=…)."
     } else {
@@ -161,7 +159,7 @@ fn lost_tolerance(
     });
     let is_visible = former.is_none_or(|limit| remaining < limit);
     (after.limit.duration < before.limit.duration && is_visible)
-        .then(|| format!("{subject} of {limit} can now cost you the lock. Before, {previous}."))
+        .then(|| format!("{subject} of {limit} can now cost you the lock (before, {previous})."))
 }
 
 fn drift(current: &Diagnosis, proposed: &Diagnosis) -> Option<String> {

@@ -149,7 +149,7 @@ fn patroni_report_mentions_failsafe_mode_and_small_safety_margin() {
             "watchdog.mode",
             "ttl: 56",
             "retry_timeout: 23",
-            "The safety margin is small",
+            "the safety margin is small",
             "Turn on failsafe_mode",
         ],
     );
@@ -341,7 +341,7 @@ fn rate_limiting_hold_is_advised_with_its_lease_and_only_if_failover_stays_in_ti
 fn rounded_limit_does_not_contradict_a_requirement_that_is_met() {
     assert_report_contains(
         "library=shedlock&lease=10m&every=1h&work=599.5&wait=4201",
-        &["exceed 9 min 59.5 s", "for up to 1 h 10 min 1 s"],
+        &["or 9 min 59.5 s", "for up to 1 h 10 min 1 s"],
     );
 }
 

@@ -121,7 +121,7 @@ fn fixed_delay_job_runs_about_once_per_period_with_proposed_settings() {
     assert_eq!(changes(input), "lease=70");
     assert_report_contains(
         &format!("{input}&symptom=job-ran-twice"),
-        &[r#""causes":["Likely","Likely""#],
+        &[r#"SchedulerSkew","likelihood":"Likely"#, r#"LongWork","likelihood":"Likely"#],
     );
     let lock = *redesigned(input).params();
     assert_eq!((lock.lease, lock.hold), (seconds(70), seconds(60)));

@@ -4,13 +4,13 @@ use locksim_check::adviser::Likelihood;
 use locksim_check::input::{Input, ValueSource};
 use locksim_check::query::{CheckQuery, keys_in};
 use locksim_check::reader::read;
-use locksim_check::symptoms::symptom_info;
+use locksim_check::symptoms::Cause;
 use locksim_check::text::Report;
 use locksim_check::text::form::{CheckForm, FormField};
 use locksim_check::text::lookup::look_up;
-use locksim_params::library::{LibrarySpec, SymptomId};
+use locksim_params::library::LibrarySpec;
 use locksim_params::schema;
-use locksim_params::{KEYS, Key, Keyword, Query, ValueKind};
+use locksim_params::{KEYS, Key, Query, ValueKind};
 use locksim_test_support::sweep;
 
 use crate::support::{assessment, checks, query};
@@ -178,15 +178,12 @@ fn user_values_identify_likely_cause() {
         let report = Report::of(&assessment(&format!(
             "library=redisson&symptom=lock-not-owned&work=60&{numbers}"
         )));
-        let causes = symptom_info(SymptomId::LockNotOwned).causes.iter().zip(report.causes);
-        causes
-            .filter(|(_, it)| *it == Likelihood::Likely)
-            .filter_map(|(it, _)| Some(it.findings.first()?.keyword()))
-            .collect::<Vec<_>>()
+        let likely = report.causes.iter().filter(|entry| entry.likelihood == Likelihood::Likely);
+        likely.map(|entry| entry.cause).collect::<Vec<_>>()
     };
-    assert_eq!(likely_causes("renew=off&lease=10"), ["lease-shorter-than-work"]);
-    assert_eq!(likely_causes("pause=40"), ["pause-not-tolerated"]);
-    assert_eq!(likely_causes("outage=40"), ["outage-not-tolerated"]);
+    assert_eq!(likely_causes("renew=off&lease=10"), [Cause::LongWork]);
+    assert_eq!(likely_causes("pause=40"), [Cause::Pause]);
+    assert_eq!(likely_causes("outage=40"), [Cause::Outage]);
 }
 
 #[test]

@@ -10,6 +10,7 @@ mod next_step;
 mod properties;
 mod reader;
 mod remedies;
+mod report;
 mod support;
 
 // Shared by path, because `locksim-test-support` must not depend on the view.

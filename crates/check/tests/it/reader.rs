@@ -6,8 +6,8 @@ use locksim_check::reader::{FoundLock, MAX_TEXT_LEN, ReadError, edit, read};
 use locksim_check::text::Report;
 use locksim_check::text::excerpt::{EXAMPLES, excerpt};
 use locksim_check::text::lookup::look_up;
-use locksim_params::library::{LibraryId, LibrarySpec};
 use locksim_params::library::syntax::Unmodeled;
+use locksim_params::library::{LibraryId, LibrarySpec};
 use locksim_params::{Key, Params, schema};
 use locksim_test_support::{run_query, sample, seconds, sweep};
 use proptest::collection::vec;
@@ -588,12 +588,16 @@ fn with_opaque_values(text: &str, lock: &FoundLock) -> Vec<(&'static Key, String
         let (key, code) = (reading.key?, &text[reading.span.clone()]);
         let is_number = reading.value.as_ref()?.starts_with(|letter: char| letter.is_ascii_digit());
         let is_method_name = text[reading.span.end..].starts_with('(');
-        let name_len = code.find([':', '=']).or(code.find("X ").map(|at| at + 1)).map_or(0, |at| at + 1);
-        (is_number && !is_method_name).then_some((key, reading.span.start + name_len..reading.span.end))
+        let name_len =
+            code.find([':', '=']).or(code.find("X ").map(|at| at + 1)).map_or(0, |at| at + 1);
+        (is_number && !is_method_name)
+            .then_some((key, reading.span.start + name_len..reading.span.end))
     });
     values
         .flat_map(|(key, value)| {
-            expressions.iter().map(move |opaque| (key, [&text[..value.start], opaque, &text[value.end..]].concat()))
+            expressions.iter().map(move |opaque| {
+                (key, [&text[..value.start], opaque, &text[value.end..]].concat())
+            })
         })
         .collect()
 }
@@ -620,12 +624,17 @@ fn argument_that_cannot_be_evaluated_is_unknown_and_passes_nothing_that_depends_
         let passed = Diagnosis::of(&query).measurements;
         let values = ["1", "3", "200", "5000"].iter().filter_map(|value| key.kind.parse(value));
         let others = values.map(|value| query.with_value(key, value));
-        for other in others.filter(|other| !passed.is_empty() && other.lock.rule_violation().is_none()) {
+        for other in
+            others.filter(|other| !passed.is_empty() && other.lock.rule_violation().is_none())
+        {
             let known = Diagnosis::of(&other);
             let refuted = passed.iter().filter(|(requirement, measured)| {
-                measured.is_met == Some(true) && known.measurement(*requirement).is_some_and(Measurement::fails)
+                measured.is_met == Some(true)
+                    && known.measurement(*requirement).is_some_and(Measurement::fails)
             });
-            failures.extend(refuted.map(|(requirement, _)| format!("{requirement:?} depends on {} in {}", key.name, other.print())));
+            failures.extend(refuted.map(|(requirement, _)| {
+                format!("{requirement:?} depends on {} in {}", key.name, other.print())
+            }));
         }
     }
     assert!(failures.is_empty(), "{failures:#?}");

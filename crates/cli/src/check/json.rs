@@ -3,11 +3,9 @@
 use locksim_check::adviser::{Assessment, Diagnosis, Measurement};
 use locksim_check::input::{Input, ValueSource};
 use locksim_check::query::Setting;
-use locksim_check::symptoms::symptom_info;
 use locksim_check::text::excerpt::NOT_MODELED;
 use locksim_check::text::{AdviceText, FindingText, describe_reason};
 use locksim_params::{Keyword, Resolved};
-use locksim_view::text::assumption::describe_assumption;
 use serde_json::{Map, Value, json};
 
 use super::CheckedLock;
@@ -48,7 +46,6 @@ fn format_lock(lock: &CheckedLock) -> Value {
     });
     let finding = |text: &FindingText| json!({ "id": text.id, "severity": text.severity, "message": format!("{} {}", text.title(), text.explanation), "witness": text.witness });
     let advice = |text: &AdviceText| json!({ "message": format!("{} {}", text.title, text.explanation).trim_end(), "query": text.query });
-    let causes = input.query.symptom.into_iter().flat_map(|id| symptom_info(id).causes);
     json!({
         "file": file.map(|file| &file.name),
         "line": input.found.as_ref().map(|lock| lock.line),
@@ -56,6 +53,7 @@ fn format_lock(lock: &CheckedLock) -> Value {
         "settings": settings(input),
         "query": input.query.print(),
         "headline": report.headline(),
+        "conditions": report.conditions,
         "findings": report.findings.iter().map(finding).collect::<Vec<_>>(),
         "not_checked": report.unchecked.iter().map(|entry| &entry.text).collect::<Vec<_>>(),
         "missing": report.unchecked.iter().flat_map(|entry| &entry.key).collect::<Vec<_>>(),
@@ -66,7 +64,7 @@ fn format_lock(lock: &CheckedLock) -> Value {
         "code": report.example_code.as_ref().map(|example| &example.text),
         "conflict": conflict,
         "advice": report.advice.iter().map(advice).collect::<Vec<_>>(),
-        "causes": causes.map(|cause| cause.text).collect::<Vec<_>>(),
+        "causes": report.causes.iter().map(|entry| entry.cause.text()).collect::<Vec<_>>(),
     })
 }
 
@@ -101,13 +99,8 @@ fn requirements(assessment: &Assessment) -> Map<String, Value> {
     };
     let (current, fixed) = (&assessment.current, assessment.proposed.as_ref());
     let requirements = current.measurements.iter().map(|&(requirement, _)| {
-        let conditional = |diagnosis: &Diagnosis| {
-            let mut json = limit(diagnosis.measurement(requirement)?);
-            json["assumptions"] =
-                diagnosis.assumptions(requirement).into_iter().map(describe_assumption).collect();
-            Some(json)
-        };
-        let (now, proposed) = (conditional(current), fixed.and_then(conditional));
+        let measured = |diagnosis: &Diagnosis| diagnosis.measurement(requirement).map(limit);
+        let (now, proposed) = (measured(current), fixed.and_then(measured));
         (requirement.keyword().into(), json!({ "now": now, "proposed": proposed }))
     });
     let protection = current.protection.map(|now| {

@@ -22,7 +22,11 @@ pub fn join_parts(files: &mut [SourceFile]) {
         let Some(owner) = entry.owner(&all).filter(|_| entry.lock.comment.is_empty()) else {
             return Some(entry.with_defaults(&all));
         };
-        eprintln!("notice: {} is not a lock of its own. It belongs to {}.", entry.place(), owner.place());
+        eprintln!(
+            "notice: {} is not a lock of its own. It belongs to {}.",
+            entry.place(),
+            owner.place()
+        );
         None
     };
     let joined: Vec<Vec<FoundLock>> =
@@ -57,7 +61,9 @@ impl<'a> Entry<'a> {
         self.lock.kind == other.lock.kind
             && match other.lock.role {
                 Role::Lock => self.lock.role == Role::Defaults,
-                Role::Flags => self.lock.role == Role::Lock && other.lock.readings.iter().all(declares),
+                Role::Flags => {
+                    self.lock.role == Role::Lock && other.lock.readings.iter().all(declares)
+                }
                 Role::Defaults | Role::Switch => false,
             }
     }
@@ -69,26 +75,42 @@ impl<'a> Entry<'a> {
         let runs_unchanged = related().any(|other| other.lock.role == Role::Switch);
         let owners = related().filter(|other| match self.lock.role {
             Role::Switch => other.lock.role == Role::Lock,
-            Role::Lock | Role::Defaults | Role::Flags => !runs_unchanged && self.has_defaults_for(*other),
+            Role::Lock | Role::Defaults | Role::Flags => {
+                !runs_unchanged && self.has_defaults_for(*other)
+            }
         });
         owners.rev().max_by_key(|owner| self.closeness(*owner))
     }
 
     /// Returns the lock with the nearest defaults, which are unknown if they contradict each other.
     fn with_defaults(self, all: &[Entry]) -> FoundLock {
-        let mut sources: Vec<Entry> = all.iter().copied().filter(|other| other.has_defaults_for(self)).collect();
+        let mut sources: Vec<Entry> =
+            all.iter().copied().filter(|other| other.has_defaults_for(self)).collect();
         let nearest = sources.iter().map(|source| self.closeness(*source)).max();
         sources.retain(|source| Some(self.closeness(*source)) == nearest);
         let mut lock = self.lock.clone();
         for source in &sources {
             let is_program = source.lock.role == Role::Lock;
-            let shared = source.lock.readings.iter().filter(|reading| is_program || source.lock.kind.is_client_wide(reading));
+            let shared = source
+                .lock
+                .readings
+                .iter()
+                .filter(|reading| is_program || source.lock.kind.is_client_wide(reading));
             for reading in shared {
-                let Some(key) = reading.key.filter(|key| lock.reading(key).is_none()) else { continue };
-                let mut inherited = Reading { file: Some(source.file.name.clone()), span: lock.span.clone(), ..reading.clone() };
-                let agrees = |other: &Entry| other.lock.reading(key).is_some_and(|other| other.value == reading.value);
+                let Some(key) = reading.key.filter(|key| lock.reading(key).is_none()) else {
+                    continue;
+                };
+                let mut inherited = Reading {
+                    file: Some(source.file.name.clone()),
+                    span: lock.span.clone(),
+                    ..reading.clone()
+                };
+                let agrees = |other: &Entry| {
+                    other.lock.reading(key).is_some_and(|other| other.value == reading.value)
+                };
                 if !sources.iter().all(agrees) {
-                    (inherited.value, inherited.remark) = (None, "another file has another default".into());
+                    (inherited.value, inherited.remark) =
+                        (None, "another file has another default".into());
                 }
                 lock.readings.push(inherited);
                 (lock.absent, lock.assumed) = (lock.absent.without(key), lock.assumed.without(key));

@@ -4,22 +4,23 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use annotate_snippets::{AnnotationKind, Group, Level, Renderer, Snippet};
-use locksim_check::adviser::{Finding, Severity};
+use locksim_check::adviser::{Diagnosis, Finding, PossibleCause, Severity};
 use locksim_check::input::ValueSource;
 use locksim_check::query::{RequirementKey, Setting};
 use locksim_check::reader::Reading;
-use locksim_check::symptoms::symptom_info;
 use locksim_check::text::excerpt::NOT_MODELED;
 use locksim_check::text::form::{
     FormField, describe_source, format_setting_for_prose, lock_name, main_requirement,
 };
 use locksim_check::text::{Cell, CodeSnippet, FindingText, Report, Unchecked};
 use locksim_params::{KEYS, schema};
+use locksim_view::text::join_with_and;
 
 use super::CheckedLock;
 use super::files::SourceFile;
 
-/// Returns the output for all locks, which ends with one line of notes for each library.
+/// Returns the output for all locks, which ends with what they share: one line of notes for each
+/// library, and the scope of the check.
 pub fn format(locks: &[CheckedLock], files: &[SourceFile], is_verbose: bool) -> String {
     let mut notes: BTreeMap<String, BTreeSet<&str>> = BTreeMap::new();
     for lock in locks.iter().filter(|_| !is_verbose) {
@@ -32,13 +33,48 @@ pub fn format(locks: &[CheckedLock], files: &[SourceFile], is_verbose: bool) -> 
             format!("{}:{}: {}\n  {NOT_MODELED}", file.name, other.line, other.description)
         })
     });
+    let mut shared = SharedConditions { locks, numbered: Vec::new() };
     let sections: Vec<String> =
-        locks.iter().map(|lock| format_lock(lock, is_verbose)).chain(others).collect();
-    let mut output = sections.join("\n\n") + if sections.len() > 1 { "\n" } else { "" };
+        locks.iter().map(|lock| format_lock(lock, &mut shared, is_verbose)).chain(others).collect();
+    let mut output = sections.join("\n\n")
+        + if sections.len() > 1 || is_verbose && !locks.is_empty() { "\n" } else { "" };
     for (name, ids) in notes {
         output += &format!("\nnote: {name}: {} (see --verbose)", Vec::from_iter(ids).join(", "));
     }
+    output.extend(scope(locks).map(|scope| format!("\n{scope}")));
     printable(&output)
+}
+
+/// Numbers each condition that several locks have, so that only the first of them spells it out.
+struct SharedConditions<'a> {
+    locks: &'a [CheckedLock<'a>],
+    /// The conditions that have been printed with a number, which is their position from 1.
+    numbered: Vec<String>,
+}
+
+impl SharedConditions<'_> {
+    /// Returns the lines that state `conditions`, or refer to them.
+    fn state(&mut self, conditions: &[String]) -> Vec<String> {
+        let (mut lines, mut references) = (Vec::new(), Vec::new());
+        for condition in conditions {
+            let all = self.locks.iter().map(|lock| &lock.report.conditions);
+            let uses =
+                all.filter(|own| own.answer.contains(condition) || own.fix.contains(condition));
+            if let Some(index) = self.numbered.iter().position(|known| known == condition) {
+                references.push(format!("[{}]", index + 1));
+            } else if uses.count() > 1 {
+                self.numbered.push(condition.clone());
+                lines.push(format!("[{}] {condition}", self.numbered.len()));
+            } else {
+                lines.push(condition.clone());
+            }
+        }
+        lines.extend(
+            (!references.is_empty())
+                .then(|| format!("This assumes {} above.", join_with_and(&references))),
+        );
+        lines
+    }
 }
 
 /// Removes the escape sequences that a user's text could send to the terminal.
@@ -51,14 +87,14 @@ fn name(lock: &CheckedLock) -> String {
     found.map_or_else(|| lock_name(&lock.input.query.lock), |found| found.kind.name().into())
 }
 
-fn format_lock(lock: &CheckedLock, is_verbose: bool) -> String {
+fn format_lock(lock: &CheckedLock, shared: &mut SharedConditions, is_verbose: bool) -> String {
     let report = &lock.report;
     let mut lines = vec![title(lock)];
-    lines.extend(answer(lock, is_verbose).into_iter().map(|line| format!("  {line}")));
-    let causes = lock.input.query.symptom.into_iter().flat_map(|id| symptom_info(id).causes);
-    let causes = causes
-        .zip(&report.causes)
-        .map(|(cause, likelihood)| format!("{} ({})", cause.text, likelihood.label()));
+    lines.extend(answer(lock, shared, is_verbose).into_iter().map(|line| format!("  {line}")));
+    let causes = report.causes.iter().flat_map(|PossibleCause { cause, likelihood, run }| {
+        let run = is_verbose.then(|| format!("  locksim run '{run}'"));
+        [format!("{} ({})", cause.text(), likelihood.label())].into_iter().chain(run)
+    });
     lines.extend(list("Possible causes, most common first", &causes.collect::<Vec<String>>()));
     let findings = lock.assessment.current.findings.iter().zip(&report.findings);
     let shown = findings.filter(|(finding, _)| is_verbose || finding.severity != Severity::Note);
@@ -69,6 +105,7 @@ fn format_lock(lock: &CheckedLock, is_verbose: bool) -> String {
         lines.extend(fix.notes.iter().map(|note| format!("  {note}")));
         lines.extend(fix.gain.iter().map(|gain| format!("gain: {gain}")));
         lines.extend(fix.costs.iter().map(|cost| format!("cost: {cost}")));
+        lines.extend(shared.state(&report.conditions.fix).iter().map(|line| format!("  {line}")));
         lines.extend(is_verbose.then(|| format!("  locksim check '{}'", fix.query)));
     }
     lines.extend(report.conflict.iter().map(|conflict| format!("no fix: {conflict}")));
@@ -119,8 +156,8 @@ fn title(lock: &CheckedLock) -> String {
     )
 }
 
-fn answer(lock: &CheckedLock, is_verbose: bool) -> Vec<String> {
-    let (report, query) = (&lock.report, &lock.input.query);
+fn answer(lock: &CheckedLock, shared: &mut SharedConditions, is_verbose: bool) -> Vec<String> {
+    let report = &lock.report;
     let mut lines = Vec::new();
     for limit in &report.limits {
         lines.push(limit.text.clone());
@@ -128,24 +165,29 @@ fn answer(lock: &CheckedLock, is_verbose: bool) -> Vec<String> {
             limit.query.iter().filter(|_| is_verbose).map(|run| format!("  locksim run '{run}'")),
         );
     }
-    let results: Vec<&str> =
-        report.results.iter().chain(&report.condition).map(String::as_str).collect();
-    lines.extend((!results.is_empty()).then(|| results.join(" ")));
+    lines.extend((!report.results.is_empty()).then(|| report.results.join(" ")));
+    lines.extend(shared.state(&report.conditions.answer));
     lines.extend(report.unchecked.iter().map(|entry| describe_unchecked(lock, entry)));
-    let current = &lock.assessment.current;
-    let hint = match main_requirement(query) {
-        key if query.requirements.get(key).is_some()
+    lines
+}
+
+/// Says what the check covers and which requirements to state, if anything was checked.
+fn scope(locks: &[CheckedLock]) -> Option<String> {
+    let hint = |current: &Diagnosis| match main_requirement(&current.query) {
+        key if current.query.requirements.get(key).is_some()
             || current.skipped.iter().any(|entry| entry.0.key() == Some(key)) =>
         {
             ""
         }
-        RequirementKey::Outage => " State the outage that it must survive with outage=…",
-        _ => " State your longest run with work=…",
+        RequirementKey::Outage => " State the outage to survive (outage=…).",
+        _ => " State your longest run (work=…).",
     };
-    lines.extend(
-        (!current.measurements.is_empty()).then(|| format!("Only timing was checked.{hint}")),
-    );
-    lines
+    let checked = locks
+        .iter()
+        .map(|lock| &lock.assessment.current)
+        .filter(|current| !current.measurements.is_empty());
+    let hints: BTreeSet<&str> = checked.map(hint).collect();
+    (!hints.is_empty()).then(|| format!("Only timing was checked.{}", String::from_iter(hints)))
 }
 
 /// Adds where an unknown value comes from, and how to state it.
@@ -263,5 +305,10 @@ fn format_table(report: &Report) -> String {
         let note = (!it.note.is_empty()).then(|| format!("  {}", it.note));
         [row(&it.name, &it.required, it.cells.iter().map(cell).collect())].into_iter().chain(note)
     });
-    header.into_iter().chain(rows).collect::<Vec<String>>().join("\n")
+    header
+        .into_iter()
+        .chain(rows)
+        .chain(report.conditions.table.clone())
+        .collect::<Vec<String>>()
+        .join("\n")
 }

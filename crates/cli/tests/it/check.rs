@@ -169,8 +169,9 @@ fn inputs_that_once_misled_the_checker_get_the_right_answer() {
     for case in include_str!("check_cases.txt").split("\n=== ").skip(1) {
         let (header, body) = case.split_once('\n').expect("a header");
         let words: Vec<&str> = header.split(' ').collect();
-        let (expected, source): (Vec<&str>, Vec<&str>) =
-            body.lines().partition(|line| ["+++ ", "--- ", "111 "].iter().any(|start| line.starts_with(start)));
+        let (expected, source): (Vec<&str>, Vec<&str>) = body
+            .lines()
+            .partition(|line| ["+++ ", "--- ", "111 "].iter().any(|start| line.starts_with(start)));
         let source = source.join("\n");
         let mut parts = source.split(">>> ");
         let own = parts.next().unwrap_or_default();
@@ -178,7 +179,9 @@ fn inputs_that_once_misled_the_checker_get_the_right_answer() {
         fs::write(&file, own).expect("the folder is writable");
         for (name, text) in parts.filter_map(|part| part.split_once('\n')) {
             let path = folder.path().join(words[1]).join(name);
-            fs::create_dir_all(path.with_file_name("")).and_then(|()| fs::write(path, text)).expect("the folder is writable");
+            fs::create_dir_all(path.with_file_name(""))
+                .and_then(|()| fs::write(path, text))
+                .expect("the folder is writable");
         }
         let mut command = Command::new(env!("CARGO_BIN_EXE_locksim"));
         command
@@ -190,7 +193,12 @@ fn inputs_that_once_misled_the_checker_get_the_right_answer() {
         let printed = [text(&output.stdout), text(&output.stderr)].concat();
         let wrong: Vec<_> = expected
             .iter()
-            .filter(|line| !matches!((&line[..3], printed.matches(&line[4..]).count()), ("---", 0) | ("111", 1) | ("+++", 1..)))
+            .filter(|line| {
+                !matches!(
+                    (&line[..3], printed.matches(&line[4..]).count()),
+                    ("---", 0) | ("111", 1) | ("+++", 1..)
+                )
+            })
             .collect();
         if !wrong.is_empty() || output.status.code() != words[0].parse().ok() {
             failures += &format!("=== {header}: {}, {wrong:?}\n{printed}", output.status);

@@ -11,11 +11,11 @@
 
 mod field;
 mod lookup;
+mod schedulers;
 mod set_nx;
 mod settings;
 mod snippet;
 mod spec;
-mod schedulers;
 pub mod syntax;
 
 mod client_go;

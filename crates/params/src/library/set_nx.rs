@@ -113,7 +113,11 @@ const EXTERNAL: &[ExternalSetting] = &[
 ];
 
 const fn base(dialect: Dialect) -> ConfigSyntax {
-    ConfigSyntax { external: EXTERNAL, shared_options: schedulers::UNREAD, ..ConfigSyntax::new(dialect) }
+    ConfigSyntax {
+        external: EXTERNAL,
+        shared_options: schedulers::UNREAD,
+        ..ConfigSyntax::new(dialect)
+    }
 }
 
 const fn set(call: &'static str, evidence: &'static [&'static str]) -> LockSyntax {

@@ -14,21 +14,9 @@ pub fn describe_assumption(assumption: Assumption) -> String {
     ["This assumes that ", &wording(assumption)].concat()
 }
 
-/// Returns the end of a sentence that holds only with these assumptions, such as ", assuming that
-/// the timers fire almost together". It is empty if there are none.
-pub fn assuming(assumptions: impl IntoIterator<Item = Assumption>) -> String {
-    let mut clauses: Vec<String> = Vec::new();
-    for text in assumptions.into_iter().map(wording) {
-        let clause = text.split(". ").next().unwrap_or_default().trim_end_matches('.').into();
-        if !clauses.contains(&clause) {
-            clauses.push(clause);
-        }
-    }
-    if clauses.is_empty() {
-        String::new()
-    } else {
-        [", assuming that ", &clauses.join(", and that ")].concat()
-    }
+/// Returns only what is assumed, as a clause such as "the timers fire almost together".
+pub fn assumed_clause(assumption: Assumption) -> String {
+    wording(assumption).split(". ").next().unwrap_or_default().trim_end_matches('.').into()
 }
 
 fn wording(assumption: Assumption) -> String {
@@ -124,6 +112,8 @@ fn condition_wording(condition: Condition) -> String {
         Condition::OwnRenewalRetry => "you give Redis requests a timeout of 0.5 s and repeat a failed renewal just as often.",
         Condition::FastReconnect => "you make ioredis time out after 0.5 s and reconnect after 0.1 s (commandTimeout, socketTimeout, retryStrategy).",
         Condition::FirstAttempt => "using() acquires the lock on its first attempt (retries use up the duration).",
+        Condition::KeepsLocks => "the service does not restart or fail over, which can lose the lock however brief it is.",
+        Condition::OneEndpoint => "Patroni reaches etcd through one proxy (with a list of members, its last attempt can come sooner).",
         Condition::StopsAtExpiry => "your code stops working if renewals fail for a full lease period.",
         Condition::StopsOnLoss => "your code stops working as soon as it learns that the lock is lost.",
     }

@@ -120,7 +120,7 @@ fn adjust_timeouts(params: &mut Params) {
 
 const BEHAVIOR: &str = "The primary renews every loop_wait and demotes itself if renewals fail \
     for retry_timeout. Its last attempt can come 2.3 to 4.2 s sooner. Patroni adjusts settings \
-    that violate its rules and logs a warning. failsafe_mode is not modeled.";
+    that violate its rules and logs a warning.";
 
 pub const UNMODELED_OPTIONS: &[&str] = &[
     "failsafe_mode",

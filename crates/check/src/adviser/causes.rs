@@ -1,0 +1,221 @@
+//! Finds the causes that a symptom can have with the user's lock, and rates them by its values.
+
+use locksim_model::service::FailoverMode;
+use locksim_model::{
+    Anchor, ClientId, Duration, EventKind, Extent, Fault, FaultKind, OutageMode, Start, Target,
+    Time, Trace, WorkloadKind,
+};
+use locksim_params::library::SymptomId;
+use locksim_params::{Params, PoolMode, RenewalChoice, Scenario, schema};
+use serde::{Deserialize, Serialize};
+
+use super::diagnosis::Diagnosis;
+use super::risks::SHARED_LOCK;
+use super::rounding::SECOND;
+use crate::finding_id::FindingId;
+use crate::query::{CheckQuery, RequirementKey, default_lock};
+use crate::symptoms::{Cause, symptom_info};
+
+/// The lease with which causes are tried. Whether one is possible depends on how the lock works,
+/// while its durations decide only how likely it is.
+const LEASE: Duration = Duration::from_secs(30);
+
+/// The work of a holder that has to renew its lock several times.
+const LONG_WORK: Duration = Duration::from_secs(120);
+
+/// A cause of the user's symptom that a run has shown.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct PossibleCause {
+    /// The cause.
+    pub cause: Cause,
+    /// How likely it is with the user's values.
+    pub likelihood: Likelihood,
+    /// The query string of the run, whose durations need not be the user's.
+    pub run: String,
+}
+
+/// How likely a cause is, given the values that the user entered.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub enum Likelihood {
+    /// The user's values can lead to this cause.
+    Likely,
+    /// The user's values do not lead to this cause.
+    Unlikely,
+    /// The answer depends on a value that the user has not entered.
+    MissingInput,
+    /// The values in the form cannot confirm or rule out this cause.
+    Unknown,
+}
+
+impl Likelihood {
+    /// Returns a short label to show next to the cause.
+    pub fn label(self) -> &'static str {
+        match self {
+            Likelihood::Likely => "Likely with your values",
+            Likelihood::Unlikely => "Unlikely with your values",
+            Likelihood::MissingInput => "Depends on a value that you have not entered",
+            Likelihood::Unknown => "Cannot tell from your values",
+        }
+    }
+}
+
+/// Returns each cause for which a run shows the user's symptom, most common first.
+pub fn possible_causes(diagnosis: &Diagnosis) -> Vec<PossibleCause> {
+    let query = &diagnosis.query;
+    let Some(symptom) = query.symptom else { return Vec::new() };
+    let usual = symptom_info(symptom).causes;
+    let general = [Cause::Pause, Cause::Partition, Cause::Restart]
+        .iter()
+        .filter(|cause| !usual.contains(cause));
+    let possible = |&cause| {
+        let typical =
+            typical_locks(query).flat_map(|lock| runs_with(cause, lock)).map(|run| run.resolve());
+        // Whether a partitioned holder stops in time also depends on the user's durations.
+        let late = [FindingId::SplitBrain, FindingId::LateStepDown, FindingId::WorkAfterLockLoss];
+        let own =
+            late.into_iter().filter_map(|id| diagnosis.finding(id)?.evidence?.resolved().copied());
+        let mut runs = typical.chain(own.filter(|_| cause == Cause::Partition));
+        let run = runs.find(|run| shows(symptom, &Trace::of(run.setup())))?.print_minimal();
+        Some(PossibleCause { cause, likelihood: likelihood(cause, diagnosis), run })
+    };
+    usual.iter().chain(general).filter_map(possible).collect()
+}
+
+/// Returns the user's kind of lock with typical durations and a patient waiter: for short work and,
+/// if it can keep its lock that long, for long work.
+fn typical_locks(query: &CheckQuery) -> impl Iterator<Item = Params> {
+    let (own, defaults) = (query.lock, default_lock(query.lock.library, query.lock.service));
+    let Params { interval, deadline, renew_threshold, hold, once, storage, every, .. } = defaults;
+    let lease =
+        if own.profile().expires() || query.lacks(&schema::LEASE) { LEASE } else { own.lease };
+    let workload = if own.workload.is_leader() { own.workload } else { WorkloadKind::Update };
+    let timed = Params { lease, interval, deadline, renew_threshold, keepalive: LEASE, ..own };
+    let single = Params { workload, every, hold, once, storage, pool: PoolMode::Session, ..timed };
+    let lock = Params { tries: None, max_wait: None, work: SECOND * 5, ..single };
+    let [short, long] = if query.lacks(&schema::RENEW) {
+        [RenewalChoice::Off, RenewalChoice::On]
+    } else {
+        [own.renewal(); 2]
+    };
+    let can_last =
+        !workload.is_leader() && (long != RenewalChoice::Off || !lock.profile().expires());
+    [Params { renew: short, ..lock }].into_iter().chain(can_last.then_some(Params {
+        renew: long,
+        work: LONG_WORK,
+        ..lock
+    }))
+}
+
+/// Returns the ways in which `cause` can affect `lock`.
+fn runs_with(cause: Cause, lock: Params) -> Vec<Params> {
+    let scenario = |scenario, pause| Params { scenario, pause, ..lock };
+    let outage =
+        |outage_mode, duration| Params { outage_mode, ..scenario(Scenario::Outage, duration) };
+    let only_if = |applies: bool, run| Vec::from_iter(applies.then_some(run));
+    let long = LEASE * 3;
+    match cause {
+        Cause::LongWork => only_if(
+            lock.renewal() == RenewalChoice::Off && lock.profile().expires(),
+            Params { work: long, ..lock },
+        ),
+        Cause::Pause => vec![scenario(Scenario::Pause, long), scenario(Scenario::CheckPause, long)],
+        Cause::Partition => {
+            let fault = Fault::new(
+                FaultKind::Partition,
+                Target::Connection(ClientId::A, None),
+                Extent::For(long),
+            );
+            let faults = [fault.with_start(Start::at_anchor(ClientId::A, Anchor::Work))].into();
+            vec![Params { faults, ..scenario(Scenario::Custom, long) }]
+        }
+        Cause::Outage => vec![outage(OutageMode::Hang, long), outage(OutageMode::Refuse, long)],
+        Cause::Restart => {
+            // A waiter may sleep until the lease would have expired, so B arrives afterward.
+            let starts = lock.starts.with(ClientId::B, SECOND * 4);
+            let restart = Params { starts, ..outage(OutageMode::LoseState, SECOND) };
+            let has_replica = lock.profile().failover == FailoverMode::Promotion;
+            [
+                only_if(!lock.profile().persists_locks(), restart),
+                only_if(has_replica, scenario(Scenario::Failover, long)),
+            ]
+            .concat()
+        }
+        Cause::Crash => vec![scenario(Scenario::Crash, long)],
+        Cause::Hang => vec![scenario(Scenario::Hang, long)],
+        Cause::AdjustedSettings => {
+            let invalid =
+                Params { deadline: Some(LEASE), ..outage(OutageMode::Hang, LEASE * 2 / 3) };
+            only_if(invalid.adjusted() != invalid, invalid.adjusted())
+        }
+        Cause::TooFewAttempts => vec![Params { tries: Some(2), max_wait: Some(SECOND), ..lock }],
+        Cause::SchedulerSkew => only_if(
+            !lock.workload.is_leader(),
+            Params {
+                workload: WorkloadKind::Cron,
+                ..scenario(Scenario::SchedulerSkew, SECOND * 7)
+            },
+        ),
+        Cause::SharedConnection => vec![Params { pool: PoolMode::Transaction, ..lock }],
+        Cause::ClockJump => vec![scenario(Scenario::ClockJump, long)],
+    }
+}
+
+fn shows(symptom: SymptomId, trace: &Trace) -> bool {
+    use SymptomId::*;
+    let is_shared = SHARED_LOCK.iter().any(|violation| violation.occurred_in(&trace.outcome));
+    let mut events = trace.events.iter();
+    match symptom {
+        JobRanTwice | TwoHolders | ForeignRelease | PgBouncer => is_shared,
+        LeaderElectionLost | PrimaryDemoted | LockNotOwned | RenewalFailed | SessionExpired => {
+            is_shared
+                || trace.outcome.stepdowns > 0
+                || events.any(|event| matches!(event.kind, EventKind::Aborted { .. }))
+        }
+        WaiterGivesUp | JobStopped | Stuck => {
+            let setup = &trace.setup;
+            // A healthy leader or long work that keeps its lock is no failure.
+            let is_blocked_anyway = if setup.workload.kind().is_leader() {
+                setup.faults.is_empty()
+            } else {
+                setup.max_work_duration() == LONG_WORK
+            };
+            let early = events.take_while(|event| event.at < Time::ZERO + LEASE / 2);
+            !is_blocked_anyway
+                && early.filter(|event| matches!(event.kind, EventKind::Acquired { .. })).count()
+                    < 2
+        }
+    }
+}
+
+fn likelihood(cause: Cause, diagnosis: &Diagnosis) -> Likelihood {
+    use FindingId::*;
+    use RequirementKey::*;
+    // The findings that confirm the cause, and the value without which it cannot be ruled out.
+    let (findings, key): (&[FindingId], _) = match cause {
+        Cause::LongWork => (&[LeaseShorterThanWork], Some(Work)),
+        Cause::Pause => (&[PauseNotTolerated], Some(Pause)),
+        Cause::Outage => (&[OutageNotTolerated], Some(Outage)),
+        Cause::Crash => (&[FailoverTooSlow, LockNeverExpires, SlowFailover], Some(FailoverTime)),
+        Cause::AdjustedSettings => (&[InvalidSettings], None),
+        Cause::TooFewAttempts => (&[WaiterGivesUp, AcquireTimeoutTooShort], Some(Work)),
+        Cause::SchedulerSkew => (&[SkewNotTolerated, JobCanRepeat], Some(Skew)),
+        Cause::SharedConnection => (&[SharedConnection], None),
+        Cause::Partition | Cause::Restart | Cause::Hang | Cause::ClockJump => {
+            return Likelihood::Unknown;
+        }
+    };
+    let (query, has) = (&diagnosis.query, |id: &FindingId| diagnosis.finding(*id).is_some());
+    match key {
+        _ if findings.iter().any(has) => Likelihood::Likely,
+        _ if diagnosis.skipped.iter().any(|(requirement, _)| requirement.key() == key) => {
+            Likelihood::MissingInput
+        }
+        // If the work alone outlasts the lease, the lock is lost with or without this fault.
+        Some(Pause | Outage) if has(&LeaseShorterThanWork) => Likelihood::Unknown,
+        Some(Skew) if !query.lock.workload.is_scheduled() => Likelihood::MissingInput,
+        Some(key) if query.is_applicable(key) && query.required_value(key).is_none() => {
+            Likelihood::MissingInput
+        }
+        Some(_) | None => Likelihood::Unlikely,
+    }
+}

@@ -1,0 +1,115 @@
+//! What the numbers in a report rely on. No other module words a condition, so each is stated once.
+
+use locksim_analysis::assumption::Assumption;
+use locksim_params::{Key, schema};
+use locksim_view::text::assumption::assumed_clause;
+use locksim_view::text::join_with_and;
+use serde::{Deserialize, Serialize};
+
+use super::answer::{is_prominent, requirement_name};
+use super::changes::setting_name;
+use super::form::format_setting_for_prose;
+use crate::adviser::{Assessment, Diagnosis, Requirement};
+use crate::query::Setting;
+
+/// The conditions of a report as sentences, each under the first part that relies on it.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct Conditions {
+    /// The conditions of the limits, the results and the findings.
+    pub answer: Vec<String>,
+    /// The conditions that the fix adds.
+    pub fix: Vec<String>,
+    /// The conditions of the limits that only the table has.
+    pub table: Vec<String>,
+}
+
+impl Conditions {
+    pub(super) fn of(assessment: &Assessment, has_gain: bool) -> Conditions {
+        let (current, fixed) = (&assessment.current, assessment.after_fix());
+        let is_in_answer = |requirement| {
+            if requirement == Requirement::Partition {
+                current.assumptions(requirement).contains(&Assumption::OwnLeaseTimer)
+                    || current.problems().any(|finding| finding.requirement == Some(requirement))
+            } else {
+                is_prominent(current, requirement)
+            }
+        };
+        let [before, after] = [current, fixed]
+            .map(|lock| Some(lock.measurement(Requirement::Outage)?.limit.duration));
+        let is_in_fix = |requirement| {
+            is_in_answer(requirement)
+                || requirement == Requirement::Outage && (has_gain || after < before)
+        };
+        let mut stated = Vec::new();
+        let mut state = |diagnosis, is_shown: &dyn Fn(Requirement) -> bool| {
+            new_conditions(diagnosis, is_shown, &mut stated)
+        };
+        Conditions {
+            answer: assumed_settings(current)
+                .into_iter()
+                .chain(state(current, &is_in_answer))
+                .collect(),
+            fix: state(fixed, &is_in_fix),
+            table: [state(current, &|_| true), state(fixed, &|_| true)].concat(),
+        }
+    }
+}
+
+/// Words the conditions of the limits that are shown, unless they have been `stated`, and adds them.
+fn new_conditions(
+    diagnosis: &Diagnosis,
+    is_shown: &dyn Fn(Requirement) -> bool,
+    stated: &mut Vec<Assumption>,
+) -> Vec<String> {
+    let all = || Requirement::ALL.iter().copied();
+    let counts_runs =
+        diagnosis.runs_lost_by_crash().is_some() && !diagnosis.is_stated(Requirement::Skew);
+    let of_limits =
+        all().filter(|limit| is_shown(*limit)).flat_map(|limit| diagnosis.assumptions(limit));
+    let mut sentences = Vec::new();
+    for condition in of_limits.chain(counts_runs.then_some(Assumption::AlignedTimers)) {
+        let limits: Vec<Requirement> =
+            all().filter(|limit| diagnosis.assumptions(*limit).contains(&condition)).collect();
+        let subject = match limits[..] {
+            [only] => format!("For {}, this", requirement_name(only)),
+            _ => "This".into(),
+        };
+        if !stated.contains(&condition) {
+            stated.push(condition);
+            sentences.push(format!("{subject} assumes that {}.", assumed_clause(condition)));
+        }
+    }
+    sentences
+}
+
+/// Names the assumed settings on which the answer depends, if there are any.
+fn assumed_settings(diagnosis: &Diagnosis) -> Option<String> {
+    let lock = &diagnosis.query.lock;
+    let matters = |key: &&Key| {
+        let mut shown = diagnosis
+            .measurements
+            .iter()
+            .map(|entry| entry.0)
+            .filter(|requirement| is_prominent(diagnosis, *requirement));
+        shown.any(|requirement| diagnosis.assumed_settings(requirement).any(|other| other == *key))
+    };
+    let describe = |key| {
+        let setting = Setting::of(key, lock);
+        let value = format_setting_for_prose(&setting, lock);
+        if key == &schema::ABORT {
+            format!("the work stops on {value}")
+        } else {
+            format!("{} is the default ({value})", setting_name(&setting))
+        }
+    };
+    let keys: Vec<&Key> = diagnosis.query.assumed.keys().filter(matters).collect();
+    let clauses: Vec<String> = keys.iter().copied().map(describe).collect();
+    let names: Vec<String> = keys.iter().map(|key| format!("{}=…", key.name)).collect();
+    let names = join_with_and(&names);
+    let open = if diagnosis.is_incomplete() {
+        format!(" Until you state {names}, a missed requirement counts as not checked.")
+    } else {
+        format!(" If not, state {names} yourself.")
+    };
+    (!clauses.is_empty()).then(|| format!("This assumes that {}.{open}", join_with_and(&clauses)))
+}
