@@ -16,6 +16,8 @@ for (const files = process.argv.slice(2); files.length; ) {
   const [input, output] = files.splice(0, 2);
   const module = binaryen.readBinary(readFileSync(input), FEATURES);
   module.optimize();
+  // A second pass finds what the inlining of the first has exposed.
+  module.optimize();
   // Instances of one generic function have similar code, which compresses better side by side.
   module.runPasses(["reorder-functions-by-name"]);
   module.runPasses(["strip-producers", "strip-target-features"]);

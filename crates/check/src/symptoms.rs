@@ -42,7 +42,7 @@ impl Cause {
             Cause::Partition => "A network partition separated the holder from the lock service.",
             Cause::Outage => "The lock service was unavailable.",
             Cause::Restart => "The service lost the lock during a restart or failover.",
-            Cause::Crash => "The holder was killed, and its lock has not expired yet.",
+            Cause::Crash => "The holder or its host has died, and the lock is not free yet.",
             Cause::Hang => "The holder is hung, and still has the lock.",
             Cause::AdjustedSettings => {
                 "loop_wait + 2 × retry_timeout exceeds ttl, so Patroni lowers them to demote in time."
@@ -87,7 +87,7 @@ pub fn symptom_info(id: SymptomId) -> SymptomInfo {
         SymptomId::JobRanTwice => info(
             "A scheduled job ran twice, on two instances",
             "library=shedlock",
-            &[SchedulerSkew, LongWork, Pause, ClockJump],
+            &[SchedulerSkew, LongWork, Pause, ClockJump, SharedConnection],
         ),
         SymptomId::LockNotOwned => info(
             "Releasing fails because the lock is no longer owned",
@@ -120,7 +120,7 @@ pub fn symptom_info(id: SymptomId) -> SymptomInfo {
         SymptomId::TwoHolders => info(
             "Two clients hold the same Redis lock after a failover or a clock jump",
             "service=redis",
-            &[Restart, LongWork, ClockJump],
+            &[Restart, LongWork, ClockJump, SharedConnection],
         ),
         SymptomId::ForeignRelease => {
             info("One client released another client’s lock", "service=redis", &[LongWork, Pause])

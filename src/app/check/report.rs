@@ -56,6 +56,7 @@ pub fn Answer(check: CheckState, response: Arc<Response<ReportRequest>>) -> impl
         limits.chain(report.results).filter(|text| *text != headline).collect();
     let scope = (!report.rows.is_empty()).then_some(" Only timing was checked.");
     view! {
+        {move || check.input().contradicts_text().then(|| view! { <p class="small">"This result is for the values in the form, which differ from your text."</p> })}
         <h2 class="cap" data-tone=error.is_some().then_some("failure")>{headline}</h2>
         {error.map(|error| view! { <p>{error.explanation}</p> })}
         <p>{sentences.join(" ")} {scope}</p>
@@ -86,7 +87,7 @@ pub fn Details(check: CheckState, response: Arc<Response<ReportRequest>>) -> imp
     } else {
         (None, figures)
     };
-    let has_plots = report.unchecked.is_empty() && fixed.lock.profile().expires();
+    let has_plots = report.has_all_limits && fixed.lock.profile().expires();
     view! {
         {query.symptom.filter(|_| !causes.is_empty()).map(|symptom| view! { <Causes symptom causes /> })}
         {fix.map(|fix| view! { <Fix check fix conditions=conditions.fix /> })}

@@ -310,3 +310,12 @@ test("the answer states, once, the condition on which a lock tolerates an outage
   await paste(page).fill("panic: leaseDuration must be greater than renewDeadline");
   await expect(page.getByText("LeaseDuration must exceed RenewDeadline, so that")).toBeVisible();
 });
+
+test("the page says when its result is no longer that of the pasted text", async ({ page }) => {
+  await page.goto("check.html");
+  await paste(page).fill("# locksim: work=45\nr.lock('a', timeout=30)", { timeout: 20_000 });
+  await page.getByRole("link", { name: "Check the new settings" }).click({ timeout: 20_000 });
+  await expect(page.locator("#answer")).toContainText("differ from your text");
+  await paste(page).fill("x = 1;");
+  await expect(page).toHaveURL(/check\.html$/);
+});

@@ -1,9 +1,10 @@
 //! Finds the causes that a symptom can have with the user's lock, and rates them by its values.
 
+use locksim_analysis::Run;
 use locksim_model::service::FailoverMode;
 use locksim_model::{
     Anchor, ClientId, Duration, EventKind, Extent, Fault, FaultKind, OutageMode, Start, Target,
-    Time, Trace, WorkloadKind,
+    Time, WorkloadKind,
 };
 use locksim_params::library::SymptomId;
 use locksim_params::{Params, PoolMode, RenewalChoice, Scenario, schema};
@@ -75,7 +76,7 @@ pub fn possible_causes(diagnosis: &Diagnosis) -> Vec<PossibleCause> {
         let own =
             late.into_iter().filter_map(|id| diagnosis.finding(id)?.evidence?.resolved().copied());
         let mut runs = typical.chain(own.filter(|_| cause == Cause::Partition));
-        let run = runs.find(|run| shows(symptom, &Trace::of(run.setup())))?.print_minimal();
+        let run = runs.find(|run| shows(symptom, &Run::of(run)))?.print_minimal();
         Some(PossibleCause { cause, likelihood: likelihood(cause, diagnosis), run })
     };
     usual.iter().chain(general).filter_map(possible).collect()
@@ -92,7 +93,9 @@ fn typical_locks(query: &CheckQuery) -> impl Iterator<Item = Params> {
     let timed = Params { lease, interval, deadline, renew_threshold, keepalive: LEASE, ..own };
     let single = Params { workload, every, hold, once, storage, pool: PoolMode::Session, ..timed };
     let lock = Params { tries: None, max_wait: None, work: SECOND * 5, ..single };
-    let [short, long] = if query.lacks(&schema::RENEW) {
+    let [short, long] = if query.symptom == Some(SymptomId::RenewalFailed) {
+        [RenewalChoice::On; 2]
+    } else if query.lacks(&schema::RENEW) {
         [RenewalChoice::Off, RenewalChoice::On]
     } else {
         [own.renewal(); 2]
@@ -140,7 +143,10 @@ fn runs_with(cause: Cause, lock: Params) -> Vec<Params> {
             ]
             .concat()
         }
-        Cause::Crash => vec![scenario(Scenario::Crash, long)],
+        // A host that vanishes closes no connection, so the service sees only a partition.
+        Cause::Crash => {
+            [vec![scenario(Scenario::Crash, long)], runs_with(Cause::Partition, lock)].concat()
+        }
         Cause::Hang => vec![scenario(Scenario::Hang, long)],
         Cause::AdjustedSettings => {
             let invalid =
@@ -160,9 +166,11 @@ fn runs_with(cause: Cause, lock: Params) -> Vec<Params> {
     }
 }
 
-fn shows(symptom: SymptomId, trace: &Trace) -> bool {
+fn shows(symptom: SymptomId, run: &Run) -> bool {
     use SymptomId::*;
-    let is_shared = SHARED_LOCK.iter().any(|violation| violation.occurred_in(&trace.outcome));
+    let trace = &run.trace;
+    let is_shared = SHARED_LOCK.iter().any(|violation| violation.occurred_in(&trace.outcome))
+        || run.longest_concurrent_work().is_some();
     let mut events = trace.events.iter();
     match symptom {
         JobRanTwice | TwoHolders | ForeignRelease | PgBouncer => is_shared,
@@ -177,7 +185,7 @@ fn shows(symptom: SymptomId, trace: &Trace) -> bool {
             let is_blocked_anyway = if setup.workload.kind().is_leader() {
                 setup.faults.is_empty()
             } else {
-                setup.max_work_duration() == LONG_WORK
+                setup.max_work_duration() >= LONG_WORK
             };
             let early = events.take_while(|event| event.at < Time::ZERO + LEASE / 2);
             !is_blocked_anyway
@@ -205,7 +213,13 @@ fn likelihood(cause: Cause, diagnosis: &Diagnosis) -> Likelihood {
         }
     };
     let (query, has) = (&diagnosis.query, |id: &FindingId| diagnosis.finding(*id).is_some());
+    let is_blocked = matches!(
+        query.symptom,
+        Some(SymptomId::WaiterGivesUp | SymptomId::JobStopped | SymptomId::Stuck)
+    );
     match key {
+        // Whether the holder tolerates a fault says nothing about how long it blocks others.
+        Some(Pause | Outage) if is_blocked => Likelihood::Unknown,
         _ if findings.iter().any(has) => Likelihood::Likely,
         _ if diagnosis.skipped.iter().any(|(requirement, _)| requirement.key() == key) => {
             Likelihood::MissingInput

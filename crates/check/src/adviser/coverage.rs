@@ -31,11 +31,8 @@ pub enum SkipReason {
 
 /// Returns why the settings in `query` do not allow `requirement` to be measured, if they do not.
 pub fn skip_reason(query: &CheckQuery, requirement: Requirement) -> Option<SkipReason> {
-    let mut features = query
-        .unmodeled
-        .iter()
-        .filter(|feature| *feature != Unmodeled::Scheduler || !query.lock.workload.repeats());
-    let feature = features.find(|feature| affected_by(*feature).contains(&requirement));
+    let feature =
+        query.unmodeled.iter().find(|feature| affected_by(*feature).contains(&requirement));
     let is_missing = |key: &&Key| query.lacks(key) && depends_on(query, requirement, key);
     let setting = || [&schema::LEASE].into_iter().chain(query.unknown.keys()).find(is_missing);
     // No value is worth asking for if the whole lock is not modeled.
@@ -57,10 +54,11 @@ fn affected_by(feature: Unmodeled) -> &'static [Requirement] {
         | Unmodeled::Failsafe => &[Outage],
         Unmodeled::SessionStore => &[Pause, Outage, FailoverTime, Partition],
         Unmodeled::Backoff => &[Attempts],
-        Unmodeled::Succession | Unmodeled::Scheduler => &[FailoverTime],
+        Unmodeled::Succession => &[FailoverTime],
         Unmodeled::NoRelease => &[Skew, Period],
         Unmodeled::BlockingJob => &[Skew, Period, FailoverTime],
-        Unmodeled::ZeroTimeout | Unmodeled::Watchdog => &[],
+        // A scheduler can only delay a failover, so one that is too slow still has to be measured.
+        Unmodeled::Scheduler | Unmodeled::ZeroTimeout | Unmodeled::Watchdog => &[],
     }
 }
 

@@ -6,7 +6,7 @@ use locksim_model::protocol::ReleaseMode;
 use locksim_model::{Duration, JobTrigger, Outcome, Setup};
 use locksim_params::library::LibraryId;
 use locksim_params::library::syntax::Unmodeled;
-use locksim_params::{Key, Resolved, Scenario, Value, schema};
+use locksim_params::{Key, Resolved, Scenario, Value, ranges, schema};
 use locksim_view::Resource;
 
 use super::coverage::{SkipReason, depends_on, skip_reason};
@@ -267,6 +267,8 @@ impl Diagnosis {
             }
         };
         let is_fault = matches!(requirement, Requirement::Pause | Requirement::Outage);
+        let may_be_job =
+            query.unmodeled.contains(Unmodeled::Scheduler) && !query.lock.workload.repeats();
         let has_expiring_key = query.lock.library == Some(LibraryId::Laravel) && query.lock.once;
         if measurement.limit.duration == LimitValue::Unknown
             && !required.is_refuted(requirement, &lock)
@@ -282,6 +284,8 @@ impl Diagnosis {
             && self.recovers_on_schedule(&measurement)
         {
             Err(SkipReason::TimerAlignment)
+        } else if requirement == Requirement::FailoverTime && may_be_job && !measurement.fails() {
+            Err(SkipReason::Unmodeled(Unmodeled::Scheduler))
         } else if is_fault && required.work.is_none() && depends_on_work() {
             Err(SkipReason::UnknownWork)
         } else {
@@ -297,7 +301,10 @@ impl Diagnosis {
         let times =
             run.workload.period().zip(failover.limit.duration.finite()).filter(|_| is_aligned);
         times.is_some_and(|(period, worst)| {
-            Some((worst.saturating_sub(period) + skew).round_up(period) + skew) <= failover.required
+            // The longest period also stands for a weekly or monthly schedule.
+            period < *ranges::EVERY.end()
+                && Some((worst.saturating_sub(period) + skew).round_up(period) + skew)
+                    <= failover.required
         })
     }
 

@@ -58,11 +58,13 @@ impl LockKind {
             && (self.library.is_some() || lock.service == ServiceKind::Redis)
     }
 
-    /// Returns whether the option of `reading` applies to all locks of its client.
-    pub fn is_client_wide(self, reading: &Reading) -> bool {
-        self.syntax
-            .all_options()
-            .any(|option| option.name == reading.name && option.reach == Reach::AllLocks)
+    /// Returns whether the option `name` is a client's default lease, which often has its own file.
+    fn is_default_lease(self, name: &str) -> bool {
+        self.syntax.excerpt_markers.contains(&name)
+            && self
+                .syntax
+                .all_options()
+                .any(|option| option.name == name && option.reach == Reach::AllLocks)
     }
 
     /// Returns whether the reader finds the setting `key` if a text has it.
@@ -106,6 +108,9 @@ pub struct FoundLock {
     pub signature: String,
     /// The options that the text has for this lock, in its order.
     pub readings: Vec<Reading>,
+    /// What the text sets for all locks of its client, even if this one overrides it. `None` if the
+    /// client is configured elsewhere, and empty if the text has no default lease.
+    pub defaults: Option<Vec<Reading>>,
     /// The settings that are unknown because the text does not show them.
     pub absent: KeySet,
     /// The settings that the text does not show, and that usually have their defaults.
@@ -204,8 +209,8 @@ pub(super) struct Scan<'a> {
     pub source: Source<'a>,
     pub locks: Vec<LockSite>,
     kind: LockKind,
-    /// Whether the text creates more than one client.
-    has_several_clients: bool,
+    /// The number of clients that the text creates.
+    client_count: usize,
     /// Each option, with the lock that it belongs to.
     options: Vec<(Occurrence, Option<usize>)>,
 }
@@ -223,10 +228,9 @@ impl<'a> Scan<'a> {
             .is_none_or(|dialect| dialect == rules.dialect)
             .then(|| Source::new(text, rules))?;
         syntax.clients.iter().for_each(|client| source.resolve_import(client));
-        let has_several_clients =
-            syntax.clients.iter().flat_map(|client| source.calls(client)).count() > 1;
+        let client_count = syntax.clients.iter().flat_map(|client| source.calls(client)).count();
         let locks = find_locks(&source, syntax, MAX_LOCKS + 1);
-        let mut scan = Scan { source, locks, kind, has_several_clients, options: Vec::new() };
+        let mut scan = Scan { source, locks, kind, client_count, options: Vec::new() };
         if scan.locks.is_empty() || file.is_some() && !scan.names_package() {
             return None;
         }
@@ -235,7 +239,8 @@ impl<'a> Scan<'a> {
         let source = &scan.source;
         let has_value = |option: &Occurrence| {
             let is_decisive = file.is_none() || option.option.key == Some(&schema::LEASE);
-            file.is_none() && !option.value.is_empty()
+            (file.is_none() || kind.is_default_lease(option.option.name))
+                && !option.value.is_empty()
                 || is_decisive && interpret(source, option).is_some()
         };
         scan.locks.retain(|lock| {
@@ -398,7 +403,7 @@ impl<'a> Scan<'a> {
                     false
                 }
                 Reach::SoleLock => self.locks.len() == 1,
-                Reach::AllLocks => !self.has_several_clients,
+                Reach::AllLocks => self.client_count <= 1,
             }
     }
 
@@ -506,12 +511,20 @@ impl<'a> Scan<'a> {
         })
     }
 
+    fn defaults(&self) -> Option<Vec<Reading>> {
+        let all = self.options.iter().map(|(found, _)| found);
+        let shared =
+            all.filter(|found| found.option.reach == Reach::AllLocks).take(MAX_OCCURRENCES);
+        if shared.clone().any(|found| self.kind.is_default_lease(found.option.name)) {
+            Some(shared.flat_map(|found| self.readings(found, self.reaches(found))).collect())
+        } else {
+            (self.client_count > 0).then(Vec::new)
+        }
+    }
+
     fn role_of_excerpt(&self, readings: &[Reading], absent: KeySet) -> Role {
-        let is_default = |reading: &Reading| {
-            reading.key == Some(&schema::LEASE) && self.kind.is_client_wide(reading)
-        };
         let is_flag = |reading: &Reading| self.source.text[reading.span.clone()].starts_with("--");
-        if readings.iter().any(is_default) {
+        if readings.iter().any(|reading| self.kind.is_default_lease(reading.name)) {
             Role::Defaults
         } else if self.kind.syntax.switches.is_empty()
             || absent != KeySet::default()
@@ -602,6 +615,7 @@ impl<'a> Scan<'a> {
         FoundLock {
             signature: [source.before(site.name, 2), name].join(" "),
             kind: self.kind,
+            defaults: self.defaults(),
             role: if site.call.is_some() {
                 Role::Lock
             } else {

@@ -371,7 +371,8 @@ fn find_site(source: &Source, option: &'static OptionSyntax, site: Site) -> Vec<
             find_site(source, option, Site::Positional { call, index: 0, count: None })
         }
         Site::Positional { call, index, count } => in_calls(call, &|call| {
-            let is_positional = |argument: &&Tokens| !source.is_keyword_argument(argument.start);
+            let is_positional =
+                |argument: &&Tokens| !is_keyword_argument(source, option, argument.start);
             let value = call.arguments.get(index).filter(is_positional)?.clone();
             count.is_none_or(|it| it == call.arguments.len()).then(|| at(value.clone(), value))
         }),
@@ -440,6 +441,18 @@ fn find_site(source: &Source, option: &'static OptionSyntax, site: Site) -> Vec<
         Site::EmptyCall(call) => {
             in_calls(call, &|call| call.arguments.is_empty().then(|| presence(call)))
         }
+    }
+}
+
+/// Returns whether the argument at `start` is known to be passed by name. Outside Python,
+/// `name = value` is an assignment, whose value is passed by position.
+fn is_keyword_argument(source: &Source, option: &OptionSyntax, start: usize) -> bool {
+    let is_own =
+        |site: &Site| matches!(site, Site::Keyword { name, .. } if *name == source.at(start));
+    match source.at(start + 1) {
+        "=" => source.dialect == Dialect::Python,
+        ":" => option.sites.iter().any(is_own),
+        _ => false,
     }
 }
 

@@ -434,18 +434,14 @@ impl<'a> Source<'a> {
     /// or arithmetic follow.
     pub fn command_argument(&self, start: usize) -> Tokens {
         let expression = self.expression(start);
-        let continues = |at: usize| {
-            self.touches_next(at - 1)
-                || self.kind(at) == Some(Kind::Number) && self.at(at + 1) != ">"
-                || matches!(self.at(at), "*" | "+")
+        let is_number = |at| self.kind(at) == Some(Kind::Number) && self.at(at + 1) != ">";
+        let continues = |at: usize| match self.at(at) {
+            "|" | "||" | "&" | ">" | "\\" => false,
+            "*" | "+" => true,
+            "/" | "-" if is_number(at + 1) => true,
+            _ => self.touches_next(at - 1) || is_number(at),
         };
         start..expression.clone().skip(1).find(|at| !continues(*at)).unwrap_or(expression.end)
-    }
-
-    /// Returns whether the argument at `start` has the name of its parameter. In other languages,
-    /// `name = value` is an assignment, whose value is passed by position.
-    pub fn is_keyword_argument(&self, start: usize) -> bool {
-        matches!((self.dialect, self.at(start + 1)), (Dialect::Python, "=") | (Dialect::Php, ":"))
     }
 
     /// Returns the statement around a token, within the same brackets.

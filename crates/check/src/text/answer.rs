@@ -18,8 +18,6 @@ use super::{LinkedText, Unchecked};
 use crate::adviser::{Diagnosis, FindingId, Requirement, SkipReason};
 use crate::query::{CheckQuery, RequirementKey, Setting};
 
-const WRONG_THREAD: &str = "Not checked: whether unlock() came from a different thread, or from one that never held the lock, because threads are not modeled.";
-
 /// Returns the sentences that say where the lock breaks, each with its run if it has one.
 pub fn limits(diagnosis: &Diagnosis) -> Vec<LinkedText> {
     let query = &diagnosis.query;
@@ -29,8 +27,11 @@ pub fn limits(diagnosis: &Diagnosis) -> Vec<LinkedText> {
             .flatten()
             .collect();
     let lease = query.run().setup().profile().lease().filter(|_| !query.lacks(&schema::LEASE));
-    match lease.filter(|_| sentences.is_empty() && !query.unmodeled.contains(Unmodeled::QueuedJob))
-    {
+    match lease.filter(|_| {
+        sentences.is_empty()
+            && !has_pause_error(diagnosis)
+            && !query.unmodeled.contains(Unmodeled::QueuedJob)
+    }) {
         Some(lease) => {
             let bound =
                 if query.unmodeled.contains(Unmodeled::SessionStore) { "at most " } else { "" };
@@ -44,11 +45,19 @@ pub fn limits(diagnosis: &Diagnosis) -> Vec<LinkedText> {
     }
 }
 
+/// Returns whether an error already states the pause tolerance.
+fn has_pause_error(diagnosis: &Diagnosis) -> bool {
+    diagnosis.finding(FindingId::PauseNotTolerated).is_some_and(|finding| finding.is_error())
+}
+
 fn exclusion_limit(diagnosis: &Diagnosis) -> Option<LinkedText> {
     let mut limits = [Requirement::Work, Requirement::Pause].into_iter();
     let (requirement, limit) = limits.find_map(|requirement| {
         Some((requirement, rounded_limit(requirement, diagnosis.measurement(requirement)?)?))
     })?;
+    if requirement == Requirement::Pause && has_pause_error(diagnosis) {
+        return None;
+    }
     let (limit, query) = (format_exact_nowrap(limit), &diagnosis.query);
     let text = match (requirement, query.lock.workload) {
         (Requirement::Work, WorkloadKind::Cron) if expires_between_runs(query) => format!(
@@ -244,10 +253,15 @@ pub fn unchecked(diagnosis: &Diagnosis) -> Vec<Unchecked> {
             key,
         }
     };
-    let threads = query.symptom == Some(SymptomId::LockNotOwned)
-        && query.lock.library == Some(LibraryId::Redisson);
-    let threads = threads.then(|| Unchecked { text: WRONG_THREAD.into(), key: None });
-    firsts.map(|(_, entry)| describe(entry.1)).chain(threads).collect()
+    firsts.map(|(_, entry)| describe(entry.1)).collect()
+}
+
+/// Names the usual cause of the user's symptom that no run can show, if there is one.
+pub fn unmodeled_cause(query: &CheckQuery) -> Option<Unchecked> {
+    const TEXT: &str = "Not checked: whether unlock() came from a different thread, or from one that never held the lock, because threads are not modeled.";
+    (query.symptom == Some(SymptomId::LockNotOwned)
+        && query.lock.library == Some(LibraryId::Redisson))
+    .then(|| Unchecked { text: TEXT.into(), key: None })
 }
 
 /// Returns what a requirement is about, such as "outages".

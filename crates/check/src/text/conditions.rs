@@ -10,6 +10,7 @@ use super::answer::{is_prominent, requirement_name};
 use super::changes::setting_name;
 use super::form::format_setting_for_prose;
 use crate::adviser::{Assessment, Diagnosis, Requirement};
+use crate::input::Input;
 use crate::query::Setting;
 
 /// The conditions of a report as sentences, each under the first part that relies on it.
@@ -24,6 +25,17 @@ pub struct Conditions {
 }
 
 impl Conditions {
+    /// Names the other file from which `input` has a setting, if there is one.
+    pub fn add_inherited(&mut self, input: &Input) {
+        let mut read = input.given().keys().filter(|key| !input.stated.contains(key));
+        let file = read.find_map(|key| input.reading(key)?.file.as_ref());
+        self.answer.extend(
+            file.map(|file| {
+                format!("This assumes that the defaults in {file} apply to this lock.")
+            }),
+        );
+    }
+
     pub(super) fn of(assessment: &Assessment, has_gain: bool) -> Conditions {
         let (current, fixed) = (&assessment.current, assessment.after_fix());
         let is_in_answer = |requirement| {

@@ -105,6 +105,8 @@ pub struct Report {
     pub is_met: bool,
     /// What the numbers rely on.
     pub conditions: Conditions,
+    /// Whether every limit of the answer was checked.
+    pub has_all_limits: bool,
     /// What was not checked.
     pub unchecked: Vec<Unchecked>,
     /// The fix, if there is one.
@@ -164,7 +166,7 @@ impl Report {
             && [&schema::LEASE, &schema::EVERY, &schema::RENEW]
                 .iter()
                 .all(|key| !fixed.query.lacks(key));
-        let fix = FixText::of(assessment);
+        let (fix, unchecked) = (FixText::of(assessment), answer::unchecked(current));
         Report {
             findings: current
                 .findings
@@ -178,7 +180,11 @@ impl Report {
                 assessment,
                 fix.as_ref().is_some_and(|fix| fix.gain.is_some()),
             ),
-            unchecked: answer::unchecked(current),
+            has_all_limits: unchecked.is_empty(),
+            unchecked: unchecked
+                .into_iter()
+                .chain(answer::unmodeled_cause(&current.query))
+                .collect(),
             fix,
             conflict: assessment
                 .conflict

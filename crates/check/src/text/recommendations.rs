@@ -113,6 +113,9 @@ fn notes_on_change(key: &'static Key, lock: &Params) -> impl Iterator<Item = &'s
                 "Older versions of client-go wait for the release without limit, unless the lock’s client has a Timeout.",
             )
         }
+        name::RENEW_THRESHOLD => {
+            Some("Pass it to this using() call. On the client, it would apply to all locks.")
+        }
         name::ONCE => Some("An instance whose timer fires late then skips the job."),
         name::SHUTDOWN => {
             Some("A shorter lease will then do, but every rollout waits for it to expire.")
@@ -195,7 +198,7 @@ impl AdviceText {
             _ => remedy_title(key, lock) + ".",
         };
         let title = if Diagnosis::of(&advice.query).may_have_errors() {
-            format!("{} (this alone is not enough).", title.trim_end_matches('.'))
+            format!("{}, although that alone is not enough.", title.trim_end_matches('.'))
         } else {
             title
         };

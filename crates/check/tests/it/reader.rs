@@ -576,9 +576,9 @@ fn command_for_ci_does_not_override_the_file() {
 /// by expressions that the reader cannot evaluate, along with the setting.
 fn with_opaque_values(text: &str, lock: &FoundLock) -> Vec<(&'static Key, String)> {
     let expressions: &[&str] = if !text.contains('(') {
-        &["$T", "${T}0", "30$T", "30,000", "30 000", "30 * T", "{{ .T }}", "{ref: T}"]
+        &["$T", "${T}0", "30$T", "30,000", "30 000", "30 * T", "30 / 7", "{{ .T }}", "{ref: T}"]
     } else if text.contains("->") {
-        &["$t", "f(30, 1)", "$t = 30", "$t ?: 30", "30 * $t", "...$t"]
+        &["$t", "f(30, 1)", "$t = 30", "$t ?: 30", "30 * $t", "...$t", "minutes: 30"]
     } else if text.contains("nx=") || lock.kind.library == Some(LibraryId::RedisPy) {
         &["c.t", "f(30, 1)", "30 if t else 60", "t or 30", "30 * t", "(t := 30)"]
     } else {

@@ -1,5 +1,6 @@
 //! Tests that a report makes only true statements, and each of them once.
 
+use locksim_analysis::Run;
 use locksim_check::adviser::{
     Diagnosis, Requirement, drift_tolerance, effective_settings, possible_causes,
 };
@@ -9,7 +10,7 @@ use locksim_model::search::{Bounds, FaultKinds};
 use locksim_model::{FaultKind, Property, ServiceKind};
 use locksim_params::Keyword;
 use locksim_params::library::LibraryId;
-use locksim_test_support::{run_query, start_search, sweep};
+use locksim_test_support::{resolve_query, start_search, sweep};
 use locksim_view::text::assumption::assumed_clause;
 
 use crate::properties::ASSESSMENTS;
@@ -122,9 +123,10 @@ fn symptom_lists_only_causes_with_a_run_and_each_general_one_that_the_search_fin
         let check = query(&format!("{lock}&lease=30&keepalive=30&symptom=two-holders"));
         let listed = possible_causes(&Diagnosis::of(&check));
         for entry in &listed {
-            let outcome = run_query(&entry.run).outcome.clone();
+            let run = Run::of(&resolve_query(&entry.run));
             assert!(
-                Property::ALL.iter().any(|violation| violation.occurred_in(&outcome)),
+                Property::ALL.iter().any(|violation| violation.occurred_in(&run.trace.outcome))
+                    || run.longest_concurrent_work().is_some(),
                 "{}",
                 entry.run
             );

@@ -98,13 +98,7 @@ impl<'a> Session<'a> {
         let (current, mut report) = (&assessment.current, Report::of(&assessment));
         report.fix =
             report.fix.map(|fix| fix.with_diff(file.map_or("", |file| &file.text), &input));
-        let mut used = input.given().keys().filter(|key| !input.stated.contains(key));
-        let defaults = used.find_map(|key| input.reading(key)?.file.as_ref());
-        report.conditions.answer.extend(
-            defaults.map(|file| {
-                format!("This assumes that the defaults in {file} apply to this lock.")
-            }),
-        );
+        report.conditions.add_inherited(&input);
         if current.has_errors() || self.args.deny_warnings && current.problems().next().is_some() {
             self.status = Status::Failed;
         } else if current.is_incomplete() {

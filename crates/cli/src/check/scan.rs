@@ -1,10 +1,19 @@
 //! Joins the parts of a lock that a scan has found in several files.
 
+use std::ops::Range;
 use std::path::Path;
 
+use locksim_check::input::Input;
 use locksim_check::reader::{FoundLock, Reading, Role};
 
 use super::files::SourceFile;
+
+/// The flag that kubebuilder gives an operator, which may declare it in any of its files.
+const OPERATOR_FLAG: &str = "--leader-elect";
+
+/// The programs of Kubernetes itself that have this flag too.
+const COMPONENTS: [&str; 3] =
+    ["kube-scheduler", "kube-controller-manager", "cloud-controller-manager"];
 
 /// Something that the reader has found, and its file.
 #[derive(Clone, Copy)]
@@ -18,16 +27,15 @@ struct Entry<'a> {
 pub fn join_parts(files: &mut [SourceFile]) {
     let all: Vec<Entry> = files.iter().flat_map(Entry::all_in).collect();
     let join = |entry: Entry| {
-        // The requirements in a comment must not be dropped with their entry.
-        let Some(owner) = entry.owner(&all).filter(|_| entry.lock.comment.is_empty()) else {
-            return Some(entry.with_defaults(&all));
-        };
-        eprintln!(
-            "notice: {} is not a lock of its own. It belongs to {}.",
-            entry.place(),
-            owner.place()
-        );
-        None
+        if entry.is_part(&all) {
+            eprintln!(
+                "notice: {}:{} is not counted as a lock of its own, because it only configures others.",
+                entry.file.name.escape_debug(),
+                entry.lock.line
+            );
+            return None;
+        }
+        Some(entry.with_settings_of(&entry.sources(&all)))
     };
     let joined: Vec<Vec<FoundLock>> =
         files.iter().map(|file| Entry::all_in(file).filter_map(join).collect()).collect();
@@ -41,62 +49,83 @@ impl<'a> Entry<'a> {
         file.document.locks.iter().map(move |lock| Entry { file, lock })
     }
 
-    fn place(self) -> String {
-        format!("{}:{}", self.file.name.escape_debug(), self.lock.line)
-    }
-
     /// Returns the number of folders that the two paths have in common.
     fn closeness(self, other: Entry) -> usize {
         let [own, others] = [self.file, other.file].map(|file| Path::new(&file.name).components());
         own.zip(others).take_while(|(own, other)| own == other).count()
     }
 
-    /// Returns whether this entry has the settings that `other` leaves out.
-    fn has_defaults_for(self, other: Entry) -> bool {
-        let declares = |flag: &Reading| {
-            let code = other.file.text[flag.span.clone()].trim_start_matches('-');
-            let name = code.split(['=', ' ', '"']).next().unwrap_or_default();
-            self.file.text.contains(&format!("\"{name}\""))
+    fn is_test(self) -> bool {
+        Path::new(&self.file.name).iter().any(|folder| folder == "test" || folder == "tests")
+    }
+
+    /// Returns whether `other` may have the settings that this entry leaves out.
+    fn may_inherit_from(self, other: Entry) -> bool {
+        let text = &self.file.text;
+        let is_declared = |flag: &Range<usize>| {
+            let name = text[flag.clone()].trim_start_matches('-').split(['=', ' ', '"']).next();
+            name.is_some_and(|name| other.file.text.contains(&format!("\"{name}\"")))
         };
+        let is_program = other.lock.role == Role::Lock;
         self.lock.kind == other.lock.kind
-            && match other.lock.role {
-                Role::Lock => self.lock.role == Role::Defaults,
+            && (self.is_test() || !other.is_test())
+            && match self.lock.role {
+                Role::Defaults => false,
+                Role::Lock => other.lock.defaults.is_some(),
                 Role::Flags => {
-                    self.lock.role == Role::Lock && other.lock.readings.iter().all(declares)
+                    is_program && self.lock.readings.iter().all(|flag| is_declared(&flag.span))
                 }
-                Role::Defaults | Role::Switch => false,
+                Role::Switch => {
+                    let name = &text[self.lock.span.clone()];
+                    is_program
+                        && (name == OPERATOR_FLAG
+                            || !name.starts_with('-')
+                            || is_declared(&self.lock.span))
+                        && !COMPONENTS.iter().any(|component| text.contains(component))
+                }
             }
     }
 
-    /// Returns the nearest entry of which this one is only a part.
-    fn owner(self, all: &[Entry<'a>]) -> Option<Entry<'a>> {
-        let related = || all.iter().copied().filter(|other| other.lock.kind == self.lock.kind);
-        // A deployment without durations runs the program with its own.
-        let runs_unchanged = related().any(|other| other.lock.role == Role::Switch);
-        let owners = related().filter(|other| match self.lock.role {
-            Role::Switch => other.lock.role == Role::Lock,
-            Role::Lock | Role::Defaults | Role::Flags => {
-                !runs_unchanged && self.has_defaults_for(*other)
-            }
-        });
-        owners.rev().max_by_key(|owner| self.closeness(*owner))
+    /// Returns the nearest of the entries from which this one may inherit.
+    fn sources(self, all: &[Entry<'a>]) -> Vec<Entry<'a>> {
+        let candidates = all.iter().copied().filter(|other| self.may_inherit_from(*other));
+        let nearest = candidates.clone().map(|source| self.closeness(source)).max();
+        candidates.filter(|source| Some(self.closeness(*source)) == nearest).collect()
     }
 
-    /// Returns the lock with the nearest defaults, which are unknown if they contradict each other.
-    fn with_defaults(self, all: &[Entry]) -> FoundLock {
-        let mut sources: Vec<Entry> =
-            all.iter().copied().filter(|other| other.has_defaults_for(self)).collect();
-        let nearest = sources.iter().map(|source| self.closeness(*source)).max();
-        sources.retain(|source| Some(self.closeness(*source)) == nearest);
+    /// Returns whether other entries cover everything that this one says.
+    fn is_part(self, all: &[Entry<'a>]) -> bool {
+        let with_role = |role| {
+            all.iter()
+                .filter(move |other| (other.lock.kind, other.lock.role) == (self.lock.kind, role))
+        };
+        let is_self = |source: &Entry| std::ptr::eq(source.lock, self.lock);
+        match self.lock.role {
+            // A deployment without durations runs the program with its own.
+            Role::Lock => {
+                with_role(Role::Flags)
+                    .any(|flags| matches!(&flags.sources(all)[..], [only] if is_self(only)))
+                    && !with_role(Role::Switch)
+                        .any(|switch| switch.sources(all).iter().any(is_self))
+            }
+            Role::Flags => false,
+            // The requirements in a comment must not be dropped with their entry.
+            Role::Defaults | Role::Switch if !self.lock.comment.is_empty() => false,
+            Role::Defaults => with_role(Role::Lock).next().is_some(),
+            Role::Switch => !self.sources(all).is_empty(),
+        }
+    }
+
+    /// Returns what the entry passes on: a client's defaults, or all settings of a program.
+    fn shared_readings(self) -> &'a [Reading] {
+        self.lock.defaults.as_ref().unwrap_or(&self.lock.readings)
+    }
+
+    /// Returns the lock with the settings of `sources`, which are unknown where those disagree.
+    fn with_settings_of(self, sources: &[Entry]) -> FoundLock {
         let mut lock = self.lock.clone();
-        for source in &sources {
-            let is_program = source.lock.role == Role::Lock;
-            let shared = source
-                .lock
-                .readings
-                .iter()
-                .filter(|reading| is_program || source.lock.kind.is_client_wide(reading));
-            for reading in shared {
+        for source in sources {
+            for reading in source.shared_readings() {
                 let Some(key) = reading.key.filter(|key| lock.reading(key).is_none()) else {
                     continue;
                 };
@@ -106,19 +135,31 @@ impl<'a> Entry<'a> {
                     ..reading.clone()
                 };
                 let agrees = |other: &Entry| {
-                    other.lock.reading(key).is_some_and(|other| other.value == reading.value)
+                    let same =
+                        other.shared_readings().iter().filter(|other| other.key == reading.key);
+                    same.map(|other| other.value == reading.value).min() == Some(true)
                 };
                 if !sources.iter().all(agrees) {
                     (inherited.value, inherited.remark) =
-                        (None, "another file has another default".into());
+                        (None, "there is another default too".into());
                 }
                 lock.readings.push(inherited);
                 (lock.absent, lock.assumed) = (lock.absent.without(key), lock.assumed.without(key));
             }
-            for key in lock.assumed.keys().filter(|key| source.lock.absent.contains(key)) {
-                (lock.absent, lock.assumed) = (lock.absent.with(key), lock.assumed.without(key));
+            let is_program = source.lock.defaults.is_none();
+            if is_program {
+                let open = std::mem::take(&mut lock.assumed)
+                    .keys()
+                    .filter(|key| source.lock.absent.contains(key));
+                lock.absent = lock.absent.keys().chain(open).collect();
+                lock.comment = Input::merge_pairs(
+                    &Input::open_pairs(&lock, &source.lock.comment),
+                    &lock.comment,
+                );
             }
-            lock.unmodeled = lock.unmodeled.with(source.lock.unmodeled.iter());
+            if is_program || source.lock.role == Role::Defaults {
+                lock.unmodeled = lock.unmodeled.with(source.lock.unmodeled.iter());
+            }
         }
         lock
     }

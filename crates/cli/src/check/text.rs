@@ -71,7 +71,7 @@ impl SharedConditions<'_> {
         }
         lines.extend(
             (!references.is_empty())
-                .then(|| format!("This assumes {} above.", join_with_and(&references))),
+                .then(|| format!("Also assumed here: {}.", join_with_and(&references))),
         );
         lines
     }
@@ -187,7 +187,11 @@ fn scope(locks: &[CheckedLock]) -> Option<String> {
         .map(|lock| &lock.assessment.current)
         .filter(|current| !current.measurements.is_empty());
     let hints: BTreeSet<&str> = checked.map(hint).collect();
-    (!hints.is_empty()).then(|| format!("Only timing was checked.{}", String::from_iter(hints)))
+    let differs = locks.len() > 1 && hints.iter().any(|hint| !hint.is_empty());
+    let place =
+        if differs { " Do that for each lock, in a `locksim:` comment above it." } else { "" };
+    (!hints.is_empty())
+        .then(|| format!("Only timing was checked.{}{place}", String::from_iter(hints)))
 }
 
 /// Adds where an unknown value comes from, and how to state it.

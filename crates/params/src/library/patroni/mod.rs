@@ -45,7 +45,7 @@ fn time_for_retry(backoff: Duration) -> Duration {
 
 /// Returns an upper bound on how much of `retry_timeout` is left when the last attempt is sent.
 ///
-/// A refused attempt takes no time, while one that hangs takes a third of what is left
+/// A refused attempt takes no time, while one that hangs takes at least a third of what is left
 /// (`_calculate_timeouts`, with one address for etcd). A short timeout ends before the backoff has
 /// grown, so the result ranges from 2.3 s for a timeout of 3 s to 4.2 s.
 fn last_attempt_margin(retry_timeout: Duration) -> Duration {
