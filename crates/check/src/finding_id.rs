@@ -16,8 +16,9 @@ pub enum Severity {
 }
 
 keyword_enum! {
-    /// The kind of a finding, from the worst to the mildest. Each variant's string is its stable
-    /// ID, which is also the heading of its section in `docs/findings.md`.
+    /// The kind of a finding, in the order in which a report lists those of one severity. Each
+    /// variant's string is its stable ID, which is also the heading of its section in
+    /// `docs/findings.md`.
     FindingId {
         /// The library rejects or overrides the settings.
         InvalidSettings = "invalid-settings",
@@ -93,13 +94,28 @@ keyword_enum! {
 impl FindingId {
     /// Returns the highest severity that a finding of this kind can have.
     pub fn severity(self) -> Severity {
-        let rank = self as usize;
-        if rank < FindingId::LockNotNeeded as usize {
-            Severity::Error
-        } else if rank < FindingId::WaiterGivesUp as usize {
-            Severity::Warning
-        } else {
-            Severity::Note
+        use FindingId::*;
+        match self {
+            InvalidSettings
+            | SharedConnection
+            | LeaseShorterThanWork
+            | RenewalTooSlow
+            | LockNeverExpires
+            | StaleCandidate
+            | HoldLongerThanPeriod
+            | SkewNotTolerated
+            | PauseNotTolerated
+            | OutageNotTolerated
+            | SplitBrain
+            | FailoverTooSlow
+            | AcquireTimeoutTooShort => Severity::Error,
+            LockNotNeeded | UnfencedWrites | NotIdempotent | WaitConsumesLease | SlowRelease
+            | LowMargin | HoldEqualsPeriod | JobCanRepeat | ClientClocks | UncheckedRelease
+            | UncheckedRenewal | ReleaseBeforeCommit | SlowFailover => Severity::Warning,
+            WaiterGivesUp | SkippedJobs | OrphanedChildProcess | LockLostInFailover
+            | WorkAfterLockLoss | LateStepDown | StepDownOnDisconnect | HungHolder => {
+                Severity::Note
+            }
         }
     }
 
