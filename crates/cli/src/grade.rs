@@ -9,7 +9,7 @@ use locksim_view::course::{EXERCISES, Exercise, Grade, Grading, Submission, pars
 use super::{replace_nbsp, text_output, write_output};
 
 /// The placeholder name for submissions that are not preceded by a student’s name.
-const UNNAMED_STUDENT: &str = "(no name)";
+const UNNAMED_STUDENT: &str = "no name";
 
 /// Grades the submissions in `file`. `assigned` lists the exercises that count, and an empty list
 /// means all of them.
@@ -76,6 +76,9 @@ impl Gradebook {
 
     /// Returns the number of the exercise that `submission` solves, or the reason for rejecting it.
     fn evaluate(&mut self, submission: &Submission) -> Result<u8, String> {
+        if submission.student.is_empty() {
+            return Err("Expected the student’s name before the URL, on the same line.".into());
+        }
         let answer = submission.answer.clone()?;
         let (number, query) = (answer.view.exercise, answer.print());
         let exercise = Exercise::by_number(number)?;
@@ -83,9 +86,10 @@ impl Gradebook {
             .grade_cache
             .entry(query)
             .or_insert_with(|| Grading::new(exercise, &answer).finish());
-        match grade.is_solved {
-            true => Ok(number),
-            false => Err(format!("exercise {number}: {} {}", grade.title, grade.reason)),
+        if grade.is_solved {
+            Ok(number)
+        } else {
+            Err(format!("exercise {number}: {} {}", grade.title, grade.reason))
         }
     }
 

@@ -64,7 +64,7 @@ pub fn SolutionLinks(solutions: Solutions) -> impl IntoView {
             .0
             .read()
             .values()
-            .map(|query| [page, "?", query, "\n"].concat())
+            .map(|query| [page, "?", query, " "].concat())
             .collect::<String>()
     };
     let count = move || solutions.0.read().len();
@@ -72,7 +72,7 @@ pub fn SolutionLinks(solutions: Solutions) -> impl IntoView {
         <details class="submission" open=move || count() == EXERCISES.len()>
             <summary>{move || format!("Submit: {} of {} solved", count(), EXERCISES.len())}</summary>
             <label class="small">
-                "Each solution is a link. Copy the links and send them to your teacher."
+                "Each solution is a link. Send them to your teacher in one line, after your name."
                 <textarea readonly rows="6" prop:value=links on:focus:target=|event| event.target().select()></textarea>
             </label>
         </details>

@@ -96,17 +96,19 @@ fn grade_prints_row_per_student_and_explains_rejections() {
     let file = concat!(env!("CARGO_TARGET_TMPDIR"), "/homework.txt");
     let solved = "Ada L. https://example.org/exercises.html?exercise=1&pause=9\r\n".repeat(13);
     let others =
-        b"exercise=77 \xff\x1b\nBob\texercise=1 exercise=2&scenario=check-pause&check=on&abort=on\n";
+        b"Ada L. exercise=77 \xff\x1b\nBob\texercise=1 exercise=2&scenario=check-pause&check=on&abort=on\nexercise=1&pause=9";
     std::fs::write(file, [solved.as_bytes(), others].concat()).expect("the file is writable");
     let output = locksim("grade", &[file]);
     let lines: Vec<&str> = text(&output.stdout).lines().collect();
     let prefixes = [
-        "name    score    solved  missing",
-        "Ada L.  1 of 13  1       2-13",
-        "Bob     1 of 13  2       1,3-13",
+        "name     score    solved  missing",
+        "Ada L.   1 of 13  1       2-13",
+        "Bob      1 of 13  2       1,3-13",
+        "no name  0 of 13",
         "",
         "line 14 (Ada L.): Invalid value for exercise: 77.",
         "line 15 (Bob): exercise 1: Not yet.",
+        "line 16 (no name): Expected the student’s name",
     ];
     assert_eq!((output.status.code(), lines.len()), (Some(1), prefixes.len()));
     assert!(
