@@ -21,7 +21,11 @@ jobs:
       prerelease: ${{ steps.version.outputs.prerelease }}
     steps:
       - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
       - uses: ./.github/actions/setup
+        with:
+          cache: "false"
       - name: Read the version, and check that a pushed tag matches it
         id: version
         run: |
@@ -43,16 +47,41 @@ jobs:
         run: |
           cargo xtask build
           mv "$RUNNER_TEMP/lock-simulator.tgz" dist
-      # This suite builds nothing, so it tests exactly the files that are published.
-      - run: cargo xtask test --only chromium
+      - name: Check the npm package, without any credentials
+        if: vars.NPM_PACKAGE != ''
+        run: npm publish ./dist/lock-simulator.tgz --access public --tag next --dry-run
       - run: tar --create --gzip --file site.tar.gz --directory dist .
       - uses: actions/upload-artifact@v6
         with:
           name: site
           path: site.tar.gz
 
-  release:
+  # This suite builds nothing, so it tests exactly the files that are published. The image is that of
+  # test.yml, because the layout tests depend on the browser.
+  chromium:
     needs: site
+    runs-on: ubuntu-latest
+    container:
+      image: rust:1.95-bookworm
+      options: --init --ipc=host
+    timeout-minutes: 60
+    env:
+      NPM_PACKAGE: ${{ vars.NPM_PACKAGE }}
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/setup
+        with:
+          cache: "false"
+      - uses: actions/download-artifact@v7
+        with:
+          name: site
+      - run: mkdir dist && tar --extract --file site.tar.gz --directory dist
+      - run: cargo xtask test --only chromium
+
+  release:
+    needs: [site, chromium]
     if: github.event_name == 'push'
     timeout-minutes: 10
     runs-on: ubuntu-latest
@@ -68,9 +97,12 @@ jobs:
           GH_TOKEN: ${{ github.token }}
           PRERELEASE: ${{ needs.site.outputs.prerelease }}
 
+  # The environment holds the token, and admits only tags. A version on npm cannot be replaced, so it
+  # comes after the release.
   npm:
-    needs: site
-    if: vars.NPM_PACKAGE != ''
+    needs: [site, release]
+    if: github.event_name == 'push' && vars.NPM_PACKAGE != ''
+    environment: npm
     timeout-minutes: 10
     runs-on: ubuntu-latest
     permissions:
@@ -87,13 +119,12 @@ jobs:
           node-version: 24
           registry-url: ${{ steps.registry.outputs.url }}
       - run: tar --extract --file site.tar.gz ./lock-simulator.tgz
-      - run: npm publish ./lock-simulator.tgz --access public --tag "$TAG" --provenance="$PROVENANCE" --dry-run="$DRY_RUN"
+      - run: npm publish ./lock-simulator.tgz --access public --tag "$TAG" --provenance="$PROVENANCE"
         env:
           NODE_AUTH_TOKEN: ${{ secrets.NPM_TOKEN }}
           TAG: ${{ needs.site.outputs.prerelease == 'true' && 'next' || 'latest' }}
           # npm rejects provenance from a private repository.
           PROVENANCE: ${{ !github.event.repository.private }}
-          DRY_RUN: ${{ github.event_name != 'push' }}
 
   # No job above waits for the binaries, so a failure here cannot hold back the site.
   binaries:
@@ -114,7 +145,11 @@ jobs:
       TARGET: ${{ matrix.target }}
     steps:
       - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
       - uses: ./.github/actions/setup
+        with:
+          cache: "false"
       - name: Build, try and pack locksim
         run: |
           rustup target add "$TARGET"

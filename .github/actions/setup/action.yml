@@ -1,6 +1,11 @@
 name: Set up
 description: Installs Rust and Node.js, and restores the job's caches.
 
+inputs:
+  cache:
+    description: Whether to use caches. A release does not, because other runs can write to them.
+    default: "true"
+
 runs:
   using: composite
   steps:
@@ -13,10 +18,12 @@ runs:
     - uses: actions/setup-node@v6
       with:
         node-version: 22
-    - uses: Swatinem/rust-cache@v2
+    - if: inputs.cache == 'true'
+      uses: Swatinem/rust-cache@v2
       with:
         cache-on-failure: true
-    - uses: actions/cache@v6
+    - if: inputs.cache == 'true'
+      uses: actions/cache@v6
       with:
         path: ${{ env.LOCK_SIMULATOR_CACHE }}
         key: tools-${{ runner.os }}-${{ github.job }}-${{ hashFiles('Cargo.lock', 'xtask/src/tools.rs', 'xtask/bindgen/**') }}
