@@ -245,7 +245,9 @@ impl Notes<'_> {
         let updates = run.longest_update_overlap().filter(|_| !run.is_recurring());
         let overlaps = !(outcome.lease_overlap + outcome.work_overlap).is_zero()
             || is_unchecked && updates.is_some();
-        if overlaps && !outcome.is_protected && outcome.rejected == 0 {
+        // If two clients hold the lock, a check without a guarantee rejects a write only by chance.
+        let is_saved_by_check = outcome.rejected > 0 && outcome.class() != OutcomeClass::AtRisk;
+        if overlaps && !outcome.is_protected && !is_saved_by_check {
             return Some(Note::LuckyTiming(updates));
         }
         let is_endless =

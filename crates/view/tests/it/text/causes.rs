@@ -408,8 +408,9 @@ fn runs() -> impl Iterator<Item = Run> {
 
 #[test]
 fn run_that_only_timing_saves_says_so_in_its_headline() {
+    const REUSED_TOKEN: &str = "service=redis&scenario=custom&storage=fencing&fence-reads=on&renew=work&check=on&abort=on&work=6.47&clients=4&latency=106&seed=3348260854&faults=split:C:checked~1.25,pause:B:checked~1.912:7&token=incr&extend=naive&lag=27672";
     let mut lucky = 0;
-    for run in runs() {
+    for run in runs().chain([Run::of(&locksim_test_support::resolve_query(REUSED_TOKEN))]) {
         let (verdict, setup, query) = (verdict_of(&run), run.setup(), query_string(run.params()));
         let is_luck = verdict.tone == Some(Tone::Luck);
         assert_eq!(verdict.title.contains("luck"), is_luck, "{query}\n{verdict}");
