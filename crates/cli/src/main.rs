@@ -82,7 +82,7 @@ enum Command {
     ///
     /// Exits with status 1 unless every student has solved all assigned exercises.
     Grade {
-        /// A text or CSV file of solution URLs. Put each student’s name before or above their URLs.
+        /// A text or CSV file in which each line has a student’s name and then their URLs.
         file: PathBuf,
         /// Comma-separated numbers of the assigned exercises. Defaults to all exercises.
         #[arg(long, value_delimiter = ',', value_parser = grade::parse_exercise_number)]

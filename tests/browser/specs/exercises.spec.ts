@@ -85,7 +85,7 @@ async function solveAll(page: Page, perform: typeof byTouch) {
     expect(await scrollsHorizontally(page), page.url()).toBe(false);
   }
   const links = await page.getByRole("textbox", { name: "Each solution is a link" }).inputValue();
-  expect(links.trim().split("\n")).toHaveLength(SOLUTIONS.length);
+  expect(links.trim().split(" ")).toHaveLength(SOLUTIONS.length);
   expect(links).toContain(page.url());
   expect(errors).toEqual([]);
 }
