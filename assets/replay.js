@@ -15,18 +15,9 @@ function enqueue(replay) {
   root.dataset.queued = "";
 }
 
-/** Sets the part of the app's mode that the static HTML needs, so that it gives no answer away. */
-export function presetDisclosure(query) {
-  const keys = new URLSearchParams(query);
-  if ((keys.get("quiz") ?? "none") !== "none") root.dataset.disclosure = "question";
-  else if (keys.has("client-view") || keys.has("veil")) root.dataset.disclosure = "client-view";
-  else delete root.dataset.disclosure;
-}
-
-export function showWaiting(query) {
+export function showWaiting() {
   container.classList.add("waiting");
   container.classList.remove("previewed");
-  presetDisclosure(query);
   container.querySelector(".strip").removeAttribute("data-tone");
   container.querySelector(".cap").textContent = "Loading your run …";
   for (const text of container.querySelectorAll(".explanation, .reason")) text.textContent = "";
@@ -72,7 +63,8 @@ const recorders = {
     // Select the number so that typing replaces it, as the app's fields do.
     if (target.type === "text" && target.selectionStart === target.selectionEnd) target.select();
     const button = target.closest("#simulator button");
-    if (!button) return;
+    // A second tap on a button that has not responded yet is impatience, and would undo the first.
+    if (!button || button.hasAttribute("aria-busy")) return;
     button.setAttribute("aria-busy", "true");
     enqueue(() => {
       button.removeAttribute("aria-busy");
@@ -81,7 +73,7 @@ const recorders = {
   },
   change({ target }) {
     isTyping = false;
-    if (target.closest("#simulator :is(.sentence, .fencing)")) showWaiting(location.search);
+    if (target.closest("#simulator :is(.sentence, .fencing)")) showWaiting();
     const { value, checked } = target;
     enqueue(() => {
       const control = successor(target);

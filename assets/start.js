@@ -1,5 +1,5 @@
 // Loads and starts the app.
-import { presetDisclosure, showFailure, showPreview, showWaiting, start } from "./replay.js";
+import { showFailure, showPreview, showWaiting, start } from "./replay.js";
 
 const { script, wasm, chunk } = /** @type {HTMLElement} */ (document.querySelector("script[data-script]")).dataset;
 const resolveUrl = (file) => new URL(file, document.baseURI).href;
@@ -29,8 +29,8 @@ async function load() {
 }
 
 const staticHtml = document.getElementById("simulator").innerHTML;
-if (hasQuery && document.querySelector("#simulator .run")) showWaiting(query);
+if (hasQuery && document.querySelector("#simulator .run")) showWaiting();
 load().catch((error) => {
-  presetDisclosure("");
+  delete document.documentElement.dataset.disclosure;
   showFailure(error, staticHtml);
 });

@@ -3,7 +3,7 @@
 import { downloadApp } from "../package/fetch.js";
 import { load as loadApp } from "../package/program.js";
 import { defaultTitle } from "../package/title.js";
-import { firstInteraction, presetDisclosure, showFailure, showPreview, showWaiting, start } from "../replay.js";
+import { firstInteraction, showFailure, showPreview, showWaiting, start } from "../replay.js";
 import { loadPrerendered } from "./prerendered.js";
 
 /** How long a prerendered figure is in view before the app loads, so that scrolling past it loads nothing. */
@@ -61,15 +61,13 @@ for (const type of ["pointerdown", "pointerup", "pointercancel"])
     true,
   );
 
+/** Returns what the app or a prerendered figure publishes about itself. */
+const appState = () => /** @type {HTMLElement} */ (container.querySelector("[data-shown]"))?.dataset ?? {};
+
 let isReady = false;
 let reported = {};
 function reportChanges() {
-  const {
-    shown,
-    headline = null,
-    answer,
-    exercise,
-  } = /** @type {HTMLElement} */ (container.querySelector("[data-shown]"))?.dataset ?? {};
+  const { shown, headline = null, answer, exercise } = appState();
   const before = reported;
   reported = { shown, headline, answer, exercise, hasFailed: "failed" in root.dataset };
   reportHeight();
@@ -127,24 +125,26 @@ async function command(name, argument = "") {
   dispatchEvent(new CustomEvent("lock-simulator:command", { detail: `${name} ${argument}` }));
 }
 
+const isExercise = (query) => Number(new URLSearchParams(query).get("exercise")) > 0;
+
 async function show(query) {
   // Exercises and runs share no components, so switching between them requires a reload.
-  const isOtherKind =
-    isRunning && Number(new URLSearchParams(query).get("exercise")) > 0 !== Boolean(container.querySelector(".course"));
+  const isOtherKind = isRunning && isExercise(query) !== isExercise(appState().shown);
   if (isOtherKind || "failed" in root.dataset) return location.reload();
   container.dataset.figure = query;
   applyTheme();
   if (isRunning) return command("show", query);
   const figure = await loadPrerendered(query).catch(() => {});
   if (isRunning || query !== container.dataset.figure) return;
+  delete root.dataset.disclosure;
   if (figure) {
     container.replaceChildren(figure);
-    presetDisclosure(query);
+    if (figure.dataset.rootDisclosure) root.dataset.disclosure = figure.dataset.rootDisclosure;
     container.classList.remove("waiting", "previewed");
     if (!(/** @type {any} */ (navigator).connection?.saveData)) inViewLoader.observe(container);
   } else {
     container.replaceChildren(document.querySelector("template").content.cloneNode(true));
-    showWaiting(query);
+    showWaiting();
     // An iframe cannot read its own title, so its snippet repeats that as the name.
     container.querySelector(".cap").textContent = savedRun ? document.title : window.name || defaultTitle(query);
     updatePreview();
@@ -169,8 +169,8 @@ addEventListener("message", ({ source, data }) => {
 addEventListener("keydown", (event) => {
   const target = /** @type {HTMLInputElement} */ (event.target);
   const { key, code, keyCode, altKey, ctrlKey, metaKey, shiftKey } = event;
-  const isTyping = target.closest("input, select, textarea") && !(target.type === "text" && /^(Page|Escape)/.test(key));
-  const activatesControl = target.closest("button, a, summary") && [" ", "Enter"].includes(key);
+  const isTyping = target.closest("input:not([type=checkbox]), select, textarea") && !(target.type === "text" && /^(Page|Escape)/.test(key));
+  const activatesControl = target.closest("button, a, summary, input") && [" ", "Enter"].includes(key);
   if (!isInElement || isTyping || activatesControl || key === "Tab") return;
   // Defer the check, because the app's listener runs after this one.
   setTimeout(() => event.defaultPrevented || notify("key", { key, code, keyCode, altKey, ctrlKey, metaKey, shiftKey }));

@@ -13,6 +13,7 @@ use web_sys::Element;
 
 use crate::app::browser::canvas::paint;
 use crate::app::browser::{self, find};
+use crate::app::state::mode::Disclosure;
 
 /// Renders the summary, diagram and verdict, and returns whether it succeeded. There is no preview
 /// for long runs, quizzes, exercises, presentations, or URLs with a playback position.
@@ -34,6 +35,11 @@ fn render_preview(query: &ResolvedQuery, placement: Placement) -> Option<()> {
     let handles: &[_] = if is_figure || scene.run.is_client_view { &[] } else { &HandleKind::ALL };
     let diagram = scene.marked_diagram(handles, width);
 
+    if scene.run.is_client_view {
+        find(":root")?
+            .set_attribute("data-disclosure", Disclosure::ClientView.attribute()?)
+            .ok()?;
+    }
     let canvas = stage.owner_document()?.create_element("canvas").ok()?;
     canvas.set_attribute("role", "img").ok()?;
     canvas.set_attribute("aria-label", &format!("Timeline. {}", scene.title())).ok()?;

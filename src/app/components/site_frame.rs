@@ -1,7 +1,7 @@
 //! Connects the site's static header and footer to the current run.
 
 use leptos::prelude::*;
-use locksim_params::{Keyword, ThemeChoice};
+use locksim_params::{Keyword, Query, ThemeChoice};
 use wasm_bindgen::JsCast as _;
 
 use crate::app::browser;
@@ -14,7 +14,9 @@ pub fn init() {
     let (url, player) = (use_url(), use_player());
     Effect::new(move || bind_theme_select(url, player));
     Effect::new(move || {
-        let href = ["embedding.html?", &url.query().print()].concat();
+        // The lesson locks the pause of most steps, which says nothing about a figure.
+        let run = url.query().edit(|query| query.view.controls = Query::default().view.controls);
+        let href = ["embedding.html?", &run.print()].concat();
         if let Some(link) = browser::find(".top a[href^='embedding.html']") {
             let _ = link.set_attribute("href", href.trim_end_matches('?'));
         }

@@ -49,9 +49,11 @@ pub fn Figure(
         let detail = json!({ "query": query, "question": subject.keyword(), "answer": answer, "right": right, "correct": answer == right });
         Some(detail.to_string())
     };
+    // A prerendered figure has no effect that could put its mode on the root element.
+    let disclosure = mode.get_untracked().disclosure.attribute();
     // `assets/v1/figure.js` observes these data attributes and notifies the host page.
     view! {
-        <div data-shown=move || url.query().print() data-headline=headline data-answer=answer>
+        <div data-shown=move || url.query().print() data-headline=headline data-answer=answer data-root-disclosure=disclosure>
             <For each=controls key=Clone::clone let:_controls>
                 <Notices />
                 <div class="stage">

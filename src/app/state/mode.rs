@@ -24,15 +24,27 @@ pub enum Disclosure {
     ClientView,
 }
 
+impl Disclosure {
+    /// Returns the value of the root element's `data-disclosure`, which the default does not have.
+    pub fn attribute(self) -> Option<&'static str> {
+        match self {
+            Disclosure::Outcome => None,
+            Disclosure::Question => Some("question"),
+            Disclosure::Answer => Some("answer"),
+            Disclosure::ClientView => Some("client-view"),
+        }
+    }
+}
+
 /// Whether the diagram shows one moment or the whole run.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum PlaybackPhase {
-    NotStarted,
+    /// There is no playhead.
+    WholeRun,
     /// There is a playhead, which may be paused.
     InProgress,
     /// The reader has paused client A, and the run that follows is not known yet.
     Live,
-    Ended,
 }
 
 /// What surrounds the run.
@@ -84,8 +96,7 @@ impl Mode {
             let playback = match progress.elapsed {
                 _ if progress.live.is_some() => PlaybackPhase::Live,
                 Some(_) => PlaybackPhase::InProgress,
-                None if progress.has_played => PlaybackPhase::Ended,
-                None => PlaybackPhase::NotStarted,
+                None => PlaybackPhase::WholeRun,
             };
             let layout = match query.view.exercise {
                 1.. => PageLayout::Exercise,
@@ -164,17 +175,6 @@ impl Mode {
     /// Returns the name and value of each attribute of the root element. A default has no
     /// attribute, so that the static HTML needs none.
     pub fn attributes(self) -> [(&'static str, Option<&'static str>); 7] {
-        let disclosure = match self.disclosure {
-            Disclosure::Outcome => None,
-            Disclosure::Question => Some("question"),
-            Disclosure::Answer => Some("answer"),
-            Disclosure::ClientView => Some("client-view"),
-        };
-        let playback = match self.playback {
-            PlaybackPhase::NotStarted => None,
-            PlaybackPhase::InProgress | PlaybackPhase::Live => Some("in-progress"),
-            PlaybackPhase::Ended => Some("ended"),
-        };
         let layout = match self.layout {
             PageLayout::Standard => None,
             PageLayout::Slides => Some("slides"),
@@ -186,8 +186,8 @@ impl Mode {
             Panel::Options => "options",
         });
         [
-            ("data-disclosure", disclosure),
-            ("data-playback", playback),
+            ("data-disclosure", self.disclosure.attribute()),
+            ("data-playback", self.is_in_playback().then_some("in-progress")),
             ("data-live", self.is_live().then_some("")),
             ("data-layout", layout),
             ("data-panel", panel),

@@ -102,6 +102,14 @@ test("unhandled keys are forwarded to the host page, except from text fields", a
   await expect(page).toHaveTitle(/PageDown ArrowLeft$/);
 });
 
+test("the Fencing switch keeps Space, and forwards the keys that change slides", async ({ page, baseURL }) => {
+  const figure = await show(page, baseURL!, 'pause="9" controls="storage"');
+  await page.evaluate(() => addEventListener("keydown", ({ code }) => (document.title += ` ${code}`)));
+  for (const key of ["Space", "ArrowRight", "ArrowLeft", "PageDown"])
+    await figure.content.locator(".fencing input").press(key);
+  await expect(page).toHaveTitle("A post about locks ArrowRight ArrowLeft PageDown");
+});
+
 test("an invalid attribute shows a notice and cannot inject a script", async ({ page, baseURL }) => {
   const payload = `"'></script><img src=x onerror=top.hacked=1>`;
   const figure = await show(page, baseURL!, 'theme="blue"');

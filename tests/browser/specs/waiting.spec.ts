@@ -50,6 +50,18 @@ test("a quiz's answer is not revealed before the controls load", async ({ page }
   await blockRequests(page, "**/split_*.wasm");
   await Promise.all([page.waitForRequest("**/split_page.wasm"), page.goto("./?quiz=stored&pause=3")]);
   await expect(caption(page)).toHaveText("Loading your run …");
+  for (const part of ["#simulator .diagram", "#simulator .step-log", "#services"])
+    await expect(page.locator(part)).toBeHidden();
+});
+
+test("two taps on Play while a figure loads play it once", async ({ page }) => {
+  const figure = page.locator("#simulator");
+  await page.addInitScript(() => Object.defineProperty(navigator, "connection", { value: { saveData: true } }));
+  await page.goto("v1/");
+  await expect(figure.locator(".prerendered:visible")).toBeVisible();
+  await figure.locator(".play").evaluate((play: HTMLElement) => [play.click(), play.click()]);
+  await expect(figure.locator("canvas").first()).toBeVisible({ timeout: 20_000 });
+  await expect(figure.locator(".play")).toHaveAccessibleName(/^(Pause|Stop)/);
 });
 
 test("Play can be clicked before the controls load", async ({ page }) => {
