@@ -158,20 +158,63 @@ fn styles_depend_on_no_label_and_take_font_sizes_from_the_scale() {
     }
 }
 
+/// Returns the classes that `sources` can give an element: each `class:name`, and the words of each
+/// string that follows the word "class" closely and has only lowercase names.
+fn assigned_classes(sources: &str) -> Vec<&str> {
+    const REACH_IN_LINES: usize = 12;
+    let is_name =
+        |letter: char| letter.is_ascii_lowercase() || letter.is_ascii_digit() || letter == '-';
+    let is_comment = |line: &&str| {
+        ["/*", "* ", "<!--", "{#"].iter().any(|start| line.trim_start().starts_with(start))
+    };
+    let code = sources
+        .lines()
+        .filter(|line| !is_comment(line))
+        .filter_map(|line| line.split("// ").next());
+    let (mut classes, mut reach) = (Vec::new(), 0_usize);
+    for line in code.filter(|line| !line.trim_start().starts_with("//")) {
+        let directives = line.split("class:").skip(1).filter_map(|rest| rest.split('=').next());
+        let attributes = line.split("class=\"").skip(1).filter_map(|rest| rest.split('"').next());
+        let is_computed = line.matches("class").count()
+            > attributes.clone().count() + line.matches("class:").count();
+        reach = if is_computed { REACH_IN_LINES } else { reach.saturating_sub(1) };
+        let strings = line.split('"').skip(1).step_by(2).map(|text| text.trim_end_matches('\\'));
+        let computed = strings.filter(|text| {
+            reach > 0 && text.chars().all(|letter| is_name(letter) || letter == ' ')
+        });
+        classes.extend(
+            directives
+                .chain(attributes)
+                .chain(computed)
+                .flat_map(|names| names.split(|letter| !is_name(letter))),
+        );
+    }
+    classes
+}
+
 #[test]
-fn every_class_in_a_selector_is_named_in_the_sources() {
+fn comment_or_prose_does_not_assign_a_class() {
+    let sources =
+        "// class=\"old\"\nlet old = \"old\";\n<p class=\"a b\" class:c=on>\nlet class = \"d\";";
+    assert_eq!(assigned_classes(sources), ["c", "a", "b", "d"]);
+}
+
+#[test]
+fn every_class_in_a_selector_is_assigned_in_the_sources() {
     let sources =
         read_all(&["src", "assets", "index.html", "crates/view/src"], &["rs", "html", "js"]);
     let styles = read_all(&["style"], &["css"]);
+    let (assigned, mut unused) = (assigned_classes(&sources), Vec::new());
     for selector in styles.lines().filter(|line| line.ends_with(['{', ','])) {
         for rest in selector.split('.').skip(1) {
             let class: String = rest
                 .chars()
                 .take_while(|letter| letter.is_ascii_lowercase() || *letter == '-')
                 .collect();
-            assert!(class.is_empty() || uses(&sources, &class), "nothing uses .{class}");
+            unused.extend((!class.is_empty() && !assigned.contains(&&*class)).then_some(class));
         }
     }
+    assert!(unused.is_empty(), "no element gets {unused:?}");
 }
 
 #[test]

@@ -1,6 +1,5 @@
 import { readdir, readFile } from "node:fs/promises";
-import { homedir } from "node:os";
-import { join, sep } from "node:path";
+import { join } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { expect, type Page, test } from "@playwright/test";
 import { DIST } from "../release";
@@ -99,7 +98,12 @@ test("only the lesson's own files contain its text", async () => {
   expect(containing.sort()).toEqual(["learn.html", "split_lesson.wasm"]);
 });
 
+// Another machine may have built the site, so this looks for any path to Cargo's or rustup's sources
+// that does not start with the `~` of `--remap-path-prefix`.
 test("the WebAssembly contains no path of the builder's home folder", async () => {
-  for (const name of (await readdir(DIST, { recursive: true })).filter((name) => name.endsWith(".wasm")))
-    expect((await readFile(join(DIST, name))).includes(homedir() + sep), name).toBe(false);
+  const leak = /(?<!~|~[\\/]\.cargo)[\\/]registry[\\/]src|(?<!~)[\\/]\.rustup|[\\/](home|Users)[\\/]/;
+  const names = (await readdir(DIST, { recursive: true })).filter((name) => name.endsWith(".wasm"));
+  const contents = await Promise.all(names.map((name) => readFile(join(DIST, name), "latin1")));
+  expect(contents.some((content) => /registry[\\/]src/.test(content))).toBe(true);
+  expect(names.filter((_, index) => leak.test(contents[index]))).toEqual([]);
 });

@@ -6,8 +6,9 @@ use locksim_model::protocol::RenewMode;
 use locksim_model::{EventKind, FaultKind, OutcomeClass, ServiceKind, StorageCheckKind, Trace};
 use locksim_params::{Params, Scenario};
 use locksim_test_support::{
-    A, B, SimulatedRun, custom_setups, final_outcome, has_event, millis, run, run_query, seconds,
-    seeded, services_with_lock_values, services_with_tokens, update_setups, write_results, writes,
+    A, B, SimulatedRun, custom_setups, final_outcome, has_event, millis, run, run_query, sample,
+    seconds, seeded, services_with_lock_values, services_with_tokens, update_setups, write_results,
+    writes,
 };
 use proptest::prelude::*;
 
@@ -35,6 +36,36 @@ fn revives_key(trace: &SimulatedRun) -> bool {
         })
 }
 
+/// Asserts that fencing `prevents` a violation in 1,000 random runs with unique tokens, and that enough
+/// of them have that violation without it.
+fn assert_fencing(fence_reads: bool, prevents: fn(&SimulatedRun) -> bool) {
+    let inputs = sample(prop_oneof![update_setups(), custom_setups(services_with_tokens())]);
+    let fenced =
+        inputs.filter_map(|params| with_storage(params, StorageCheckKind::Fencing, fence_reads));
+    let mut hits = 0;
+    for params in fenced.filter(|params| !tokens_may_repeat(params)).take(1_000) {
+        assert!(!prevents(&run(params)), "{}", params.resolve().print());
+        let unchecked = with_storage(params, StorageCheckKind::Unchecked, false);
+        hits += usize::from(unchecked.is_some_and(|params| prevents(&run(params))));
+    }
+    assert!(hits >= 10, "fencing matters in only {hits} runs");
+}
+
+#[test]
+fn fencing_prevents_stale_write_from_overwriting_newer_holder() {
+    for fence_reads in [false, true] {
+        assert_fencing(fence_reads, |trace| trace.outcome.overwritten > 0 && !revives_key(trace));
+    }
+}
+
+// This also holds with `recheck=off`. A client that wrongly believes that it holds the lock still has
+// a unique token, which it received when it joined the queue. If storage accepts its write, no other
+// client can have written since its fenced read.
+#[test]
+fn fencing_with_fenced_reads_never_loses_update() {
+    assert_fencing(true, |trace| trace.outcome.lost_updates + trace.outcome.overwritten > 0);
+}
+
 proptest! {
     #![proptest_config(seeded(200))]
 
@@ -44,35 +75,6 @@ proptest! {
     ) {
         let trace = Trace::of(with_storage(params, StorageCheckKind::Conditional, false).expect("conditional writes should always be valid").resolve().setup());
         prop_assert_eq!(trace.outcome.lost_updates, 0);
-    }
-
-    #[test]
-    fn fencing_prevents_stale_write_from_overwriting_newer_holder(
-        params in prop_oneof![update_setups(), custom_setups(services_with_tokens())],
-    ) {
-        for fence_reads in [false, true] {
-            if let Some(fenced) = with_storage(params, StorageCheckKind::Fencing, fence_reads)
-                && !tokens_may_repeat(&fenced)
-            {
-                let trace = run(fenced);
-                prop_assert!(trace.outcome.overwritten == 0 || revives_key(&trace));
-            }
-        }
-    }
-
-    // This also holds with `recheck=off`. A client that wrongly believes that it holds the lock
-    // still has a unique token, which it received when it joined the queue. If storage accepts its
-    // write, no other client can have written since its fenced read.
-    #[test]
-    fn fencing_with_fenced_reads_never_loses_update(
-        params in prop_oneof![update_setups(), custom_setups(services_with_tokens())],
-    ) {
-        if let Some(fenced_reads) = with_storage(params, StorageCheckKind::Fencing, true)
-            && !tokens_may_repeat(&fenced_reads)
-        {
-            let trace = run(fenced_reads);
-            prop_assert_eq!((trace.outcome.lost_updates, trace.outcome.overwritten), (0, 0));
-        }
     }
 
     #[test]
