@@ -92,7 +92,9 @@ fn typical_locks(query: &CheckQuery) -> impl Iterator<Item = Params> {
     let workload = if own.workload.is_leader() { own.workload } else { WorkloadKind::Update };
     let timed = Params { lease, interval, deadline, renew_threshold, keepalive: LEASE, ..own };
     let single = Params { workload, every, hold, once, storage, pool: PoolMode::Session, ..timed };
-    let lock = Params { tries: None, max_wait: None, work: SECOND * 5, ..single };
+    let abort_on_lease_loss = own.abort_on_lease_loss && !query.assumed.contains(&schema::ABORT);
+    let lock =
+        Params { abort_on_lease_loss, tries: None, max_wait: None, work: SECOND * 5, ..single };
     let [short, long] = if query.symptom == Some(SymptomId::RenewalFailed) {
         [RenewalChoice::On; 2]
     } else if query.lacks(&schema::RENEW) {

@@ -1,4 +1,4 @@
-//! What the numbers in a report rely on. No other module words a condition, so each is stated once.
+//! What the numbers in a report rely on. Only this module states an `Assumption`, and each once.
 
 use locksim_analysis::assumption::Assumption;
 use locksim_params::{Key, schema};

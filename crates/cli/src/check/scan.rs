@@ -1,7 +1,7 @@
 //! Joins the parts of a lock that a scan has found in several files.
 
 use std::ops::Range;
-use std::path::Path;
+use std::path::{Path, absolute};
 
 use locksim_check::input::Input;
 use locksim_check::reader::{FoundLock, Reading, Role};
@@ -12,8 +12,13 @@ use super::files::SourceFile;
 const OPERATOR_FLAG: &str = "--leader-elect";
 
 /// The programs of Kubernetes itself that have this flag too.
-const COMPONENTS: [&str; 3] =
-    ["kube-scheduler", "kube-controller-manager", "cloud-controller-manager"];
+const COMPONENTS: [&str; 5] = [
+    "kube-scheduler",
+    "KubeScheduler",
+    "kube-controller-manager",
+    "cloud-controller-manager",
+    "cluster-autoscaler",
+];
 
 /// Something that the reader has found, and its file.
 #[derive(Clone, Copy)]
@@ -51,8 +56,9 @@ impl<'a> Entry<'a> {
 
     /// Returns the number of folders that the two paths have in common.
     fn closeness(self, other: Entry) -> usize {
-        let [own, others] = [self.file, other.file].map(|file| Path::new(&file.name).components());
-        own.zip(others).take_while(|(own, other)| own == other).count()
+        let [own, others] =
+            [self.file, other.file].map(|file| absolute(&file.name).unwrap_or_default());
+        own.iter().zip(&others).take_while(|(own, other)| own == other).count()
     }
 
     fn is_test(self) -> bool {
@@ -66,7 +72,8 @@ impl<'a> Entry<'a> {
             let name = text[flag.clone()].trim_start_matches('-').split(['=', ' ', '"']).next();
             name.is_some_and(|name| other.file.text.contains(&format!("\"{name}\"")))
         };
-        let is_program = other.lock.role == Role::Lock;
+        let is_program = other.lock.role == Role::Lock
+            && !COMPONENTS.iter().any(|component| text.contains(component));
         self.lock.kind == other.lock.kind
             && (self.is_test() || !other.is_test())
             && match self.lock.role {
@@ -81,7 +88,6 @@ impl<'a> Entry<'a> {
                         && (name == OPERATOR_FLAG
                             || !name.starts_with('-')
                             || is_declared(&self.lock.span))
-                        && !COMPONENTS.iter().any(|component| text.contains(component))
                 }
             }
     }
@@ -104,6 +110,7 @@ impl<'a> Entry<'a> {
             // A deployment without durations runs the program with its own.
             Role::Lock => {
                 with_role(Role::Flags)
+                    .filter(|flags| flags.is_test() == self.is_test())
                     .any(|flags| matches!(&flags.sources(all)[..], [only] if is_self(only)))
                     && !with_role(Role::Switch)
                         .any(|switch| switch.sources(all).iter().any(is_self))
@@ -111,7 +118,8 @@ impl<'a> Entry<'a> {
             Role::Flags => false,
             // The requirements in a comment must not be dropped with their entry.
             Role::Defaults | Role::Switch if !self.lock.comment.is_empty() => false,
-            Role::Defaults => with_role(Role::Lock).next().is_some(),
+            Role::Defaults => with_role(Role::Lock)
+                .any(|lock| self.is_test() || lock.sources(all).iter().any(is_self)),
             Role::Switch => !self.sources(all).is_empty(),
         }
     }

@@ -66,7 +66,7 @@ pub(crate) struct MenuEntry {
     /// The index in that menu. The indices of a menu have no gaps.
     pub position: usize,
     /// Changes the defaults of a service or library into values that show the scenario's effect.
-    /// Only the menu applies them, so they are no part of what a URL means.
+    /// Only the page’s controls apply them, so they are no part of what a URL means.
     pub preset: fn(Params) -> Params,
 }
 

@@ -133,8 +133,8 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
         ExternalSetting::when(&DEADLINE, FLAG).usually_default(),
         ExternalSetting::when(&INTERVAL, FLAG).usually_default(),
         // Each operator has its own names for these flags and environment variables.
-        ExternalSetting::when(&LEASE, &["lease-duration", "lease_duration"]),
-        ExternalSetting::when(&DEADLINE, &["renew-deadline", "renew_deadline"]),
+        ExternalSetting::when(&LEASE, &["lease-duration", "lease_duration", "--lease="]),
+        ExternalSetting::when(&DEADLINE, &["renew-deadline", "renew_deadline", "--renew="]),
         ExternalSetting::when(&INTERVAL, &["retry-period", "retry_period"]),
     ],
     templates: &[
