@@ -63,8 +63,8 @@ const recorders = {
     // Select the number so that typing replaces it, as the app's fields do.
     if (target.type === "text" && target.selectionStart === target.selectionEnd) target.select();
     const button = target.closest("#simulator button");
-    // A second tap on a button that has not responded yet is impatience, and would undo the first.
-    if (!button || button.hasAttribute("aria-busy")) return;
+    // A second tap on Play before it has responded is impatience, and would undo the first.
+    if (!button || button.matches("[data-id=play][aria-busy]")) return;
     button.setAttribute("aria-busy", "true");
     enqueue(() => {
       button.removeAttribute("aria-busy");

@@ -169,7 +169,9 @@ addEventListener("message", ({ source, data }) => {
 addEventListener("keydown", (event) => {
   const target = /** @type {HTMLInputElement} */ (event.target);
   const { key, code, keyCode, altKey, ctrlKey, metaKey, shiftKey } = event;
-  const isTyping = target.closest("input:not([type=checkbox]), select, textarea") && !(target.type === "text" && /^(Page|Escape)/.test(key));
+  const isTyping =
+    target.closest("input:not([type=checkbox]), select, textarea") &&
+    !(target.type === "text" && /^(Page|Escape)/.test(key));
   const activatesControl = target.closest("button, a, summary, input") && [" ", "Enter"].includes(key);
   if (!isInElement || isTyping || activatesControl || key === "Tab") return;
   // Defer the check, because the app's listener runs after this one.

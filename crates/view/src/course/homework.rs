@@ -40,7 +40,7 @@ pub fn parse_submissions(text: &str) -> Vec<Submission> {
 }
 
 fn parse_answer(url: &str) -> Result<ResolvedQuery, String> {
-    let query = url.split_once('?').map_or(url, |(_, query)| query);
+    let query = url.split_once('?').map_or(url, |(_, query)| query).trim_end_matches([',', ';']);
     let (query, notices) = Query::parse(query.split('#').next().unwrap_or_default());
     // Ignore unknown URL parameters, because chat and email clients append their own.
     let is_fatal =
