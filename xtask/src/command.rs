@@ -137,7 +137,7 @@ impl Suite {
             Suite::Smoke => ("smoke", "A few tests in Chromium, on the build that `serve` makes"),
             Suite::Slow => (
                 "slow",
-                "The prerendered site, the architecture rules, the splitter and large inputs",
+                "The prerendered site, the architecture rules, the splitter and the slow tests",
             ),
             Suite::Lints => ("lints", "rustfmt, Clippy, rustdoc, Biome and tsc"),
             Suite::Dependencies => ("dependencies", "Dependency licenses and sources"),

@@ -12,7 +12,7 @@ use crate::step::{format_duration, step, test_step};
 use crate::{browser, conformance, lint, site};
 
 const OTHER_COMMANDS: &str = "Other commands:
-  cargo xtask test --only slow    tests the prerendered site, the architecture and large inputs
+  cargo xtask test --only slow    runs the slow tests, and those of the site and the architecture
   cargo xtask test --all          adds those, lints, every browser test and real servers
   cargo xtask test --exhaustive   runs the sweeps on all of their inputs
   cargo xtask hosts               tests the embed snippets in site generators
@@ -40,7 +40,9 @@ impl Suite {
                     println!("Skipping the installer’s tests, which need curl.");
                     "--skip=install::tests"
                 });
-                test_step("Native tests", everyday().arg("--").args(skipped)).map(Some)
+                // Most of the slow tests are sweeps.
+                let slow = selection.exhaustive.then_some("--include-ignored");
+                test_step("Native tests", everyday().arg("--").args(skipped).args(slow)).map(Some)
             }
             Suite::Slow => {
                 let package = |name| cargo_test().args(["--package", name]);
@@ -48,7 +50,11 @@ impl Suite {
                 Ok(Some(
                     test_step("Tests of the prerendered site", package("lock-simulator"))?
                         + test_step("Tests of the splitter", package("xtask-split"))?
-                        + test_step("Tests with large inputs", ignored)?,
+                        + if selection.exhaustive {
+                            0
+                        } else {
+                            test_step("Slow tests of the crates", ignored)?
+                        },
                 ))
             }
             Suite::Smoke => browser::smoke_test(sh).map(Some),

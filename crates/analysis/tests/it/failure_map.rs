@@ -112,6 +112,7 @@ fn loss_that_recurs_with_each_attempt_of_the_waiter_has_a_band_each_time() {
 }
 
 #[test]
+#[ignore = "slow: run by `cargo xtask test --only slow`"]
 fn map_has_no_loss_exactly_if_search_finds_none() {
     let bounds = Bounds {
         kinds: FaultKinds::of(&[FaultKind::Pause, FaultKind::Delay]),

@@ -572,6 +572,7 @@ claims! {
 }
 
 #[test]
+#[ignore = "slow: run by `cargo xtask test --only slow`"]
 fn every_claimed_mechanism_decides_its_step() {
     let runs = runs();
     let chains: Vec<_> = runs.iter().map(|run| explain(run).chain).collect();

@@ -289,6 +289,7 @@ fn minimum_hold_fits_within_lease_and_job_period() {
 }
 
 #[test]
+#[ignore = "slow: run by `cargo xtask test --only slow`"]
 fn settings_with_too_many_renewals_are_not_approved() {
     let assessment = assessment("service=zookeeper&lease=10&interval=0.100001&work=48h");
     assert!(assessment.current.skipped.contains(&(Requirement::Pause, SkipReason::UnknownLimit)));

@@ -10,6 +10,7 @@ use crate::layout::find_layout_defect;
 use crate::properties::ASSESSMENTS;
 
 #[test]
+#[ignore = "slow: run by `cargo xtask test --only slow`"]
 fn timelines_label_payments_and_have_no_overlapping_labels() {
     let mut defects = Vec::new();
     for assessment in ASSESSMENTS.iter() {

@@ -120,6 +120,7 @@ fn fix_for_early_unlock_changes_no_other_setting() {
 }
 
 #[test]
+#[ignore = "slow: run by `cargo xtask test --only slow`"]
 fn job_and_leader_scenarios_terminate_and_violations_have_fixes() {
     for &service in ServiceKind::ALL {
         let first = with_service_defaults(&Params::default(), service);

@@ -85,6 +85,7 @@ fn conflict_shows_sum_best_value_and_its_settings() {
 }
 
 #[test]
+#[ignore = "slow: run by `cargo xtask test --only slow`"]
 fn outage_tolerance_is_the_worst_case_and_names_its_form() {
     for input in [
         "library=curator&workload=leader&outage=10",

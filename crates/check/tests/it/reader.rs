@@ -392,6 +392,7 @@ fn without_literals(text: &str) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "slow: run by `cargo xtask test --only slow`"]
 fn diff_changes_only_literals_and_removes_the_errors_without_adding_one() {
     let mut edited_libraries = Vec::new();
     for requirements in [
@@ -496,6 +497,7 @@ fn exercise(text: &str) {
 }
 
 #[test]
+#[ignore = "slow: run by `cargo xtask test --only slow`"]
 fn mutated_configurations_never_panic() {
     const PIECES: [&str; 24] = [
         "(", ")", "{", "}", "[", "]", ",", "\"", "'", "`", "\\", "\n", "\r\n", "é", "𝄞", "\0",

@@ -128,6 +128,7 @@ fn prints_svg() {
 }
 
 #[test]
+#[ignore = "slow: run by `cargo xtask test --only slow`"]
 fn prints_png_and_animated_gif() {
     let file = |format| locksim("run", &["scenario=crash", "--format", format]).stdout;
     assert_eq!(resvg::tiny_skia::Pixmap::decode_png(&file("png")).expect("a PNG").width(), 1_680);

@@ -31,6 +31,7 @@ fn redis_py(faults: &str) -> Setup {
 }
 
 #[test]
+#[ignore = "slow: run by `cargo xtask test --only slow`"]
 fn drawn_cases_are_valid_and_cover_every_variant_fault_and_trigger() {
     let cases = draw_cases(7, 540, LibraryId::ALL);
     for case in &cases {

@@ -130,6 +130,7 @@ fn library_spec_messages_appear_in_recorded_logs() {
 }
 
 #[test]
+#[ignore = "slow: run by `cargo xtask test --only slow`"]
 fn case_has_explanation_exactly_when_it_differs_from_model() {
     let is_wrong = |(case, model): &&(Case, Prediction)| {
         case.runs.iter().all(|run| model.agrees_with(run)) == case.explanation.is_some()
@@ -141,6 +142,7 @@ fn case_has_explanation_exactly_when_it_differs_from_model() {
 /// A case’s explanation covers only the differences that were known when it was written. The
 /// snapshot catches any new difference.
 #[test]
+#[ignore = "slow: run by `cargo xtask test --only slow`"]
 fn differences_from_model_match_snapshot() {
     let mut lines = Vec::new();
     for (case, model) in PREDICTIONS.iter() {

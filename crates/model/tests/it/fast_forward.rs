@@ -50,6 +50,7 @@ fn compare_with_stepping(setup: Setup, link: &str) -> usize {
 }
 
 #[test]
+#[ignore = "slow: run by `cargo xtask test --only slow`"]
 fn skipping_reaches_the_same_states_as_stepping_and_hides_no_kind_of_event() {
     let runs = sample(prop_oneof![5 => any_setups(), 1 => long_setups()]);
     let runs = runs.take(sweep::input_count(8_000)).map(|params| params.resolve());

@@ -414,6 +414,7 @@ fn holder_survives_outage_within_limit() {
 }
 
 #[test]
+#[ignore = "slow: run by `cargo xtask test --only slow`"]
 fn update_and_job_limits_hold_for_1000_seeds() {
     let run_of = |service: &&&str| resolve_query(&format!("service={service}"));
     for service in sweep::subsample(ServiceKind::KEYWORDS, run_of) {

@@ -125,6 +125,7 @@ fn search_finds_violations_of_single_fault_scenarios() {
 }
 
 #[test]
+#[ignore = "slow: run by `cargo xtask test --only slow`"]
 fn fencing_prevents_late_write_from_overwriting_newer_value() {
     for &service in sweep::subsample(services_with_tokens(), |service| default_run(**service)) {
         let fenced = Params { service, storage: StorageCheckKind::Fencing, ..Params::default() };
@@ -208,6 +209,7 @@ fn no_lease_overlap_without_state_loss_or_clock_fault() {
 }
 
 #[test]
+#[ignore = "slow: run by `cargo xtask test --only slow`"]
 fn curator_leader_that_returns_to_standby_causes_no_lease_overlap() {
     let leader = "library=curator&workload=leader&scenario=custom";
     let partitioned = resolve_query(&format!("{leader}&faults=partition:A-service:1:100"));

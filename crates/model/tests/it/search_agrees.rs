@@ -81,6 +81,7 @@ fn search_agrees_with_brute_force_for_one_fault() {
 }
 
 #[test]
+#[ignore = "slow: run by `cargo xtask test --only slow`"]
 fn search_agrees_with_brute_force_for_two_faults() {
     let cases = [
         ("lease=2&work=0&latency=0", "pause.delay"),
@@ -163,6 +164,7 @@ fn search_can_delay_write_of_second_attempt() {
 }
 
 #[test]
+#[ignore = "slow: run by `cargo xtask test --only slow`"]
 fn zero_fault_search_agrees_with_base_run() {
     let retried = run_query(
         "retry-work=on&abort=on&renew=off&scenario=custom&faults=pause:A:work~0.25:8,delay:A-storage:write:8",

@@ -32,6 +32,7 @@ fn resolve_custom(query: &str) -> Resolved {
 }
 
 #[test]
+#[ignore = "slow: run by `cargo xtask test --only slow`"]
 fn model_checker_agrees_for_every_service_and_storage() {
     for params in sweep::subsample(services_and_policies(), |params| params.resolve()) {
         let quick = Params {
@@ -105,6 +106,7 @@ fn model_checker_agrees_for_random_parameters() {
 }
 
 #[test]
+#[ignore = "slow: run by `cargo xtask test --only slow`"]
 fn model_checker_agrees_for_jobs_and_leaders() {
     let queries = [
         "workload=cron&service=redis&lease=1&every=2&hold=1&latency=0",

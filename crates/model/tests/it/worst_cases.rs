@@ -32,6 +32,7 @@ fn leader(query: &str) -> Params {
 }
 
 #[test]
+#[ignore = "slow: run by `cargo xtask test --only slow`"]
 fn leader_limits_hold_for_1000_seeds_on_every_service() {
     let services =
         ServiceKind::KEYWORDS.iter().map(|keyword| format!("service={keyword}&retry=2000"));

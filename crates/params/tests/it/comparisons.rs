@@ -70,6 +70,7 @@ proptest! {
     }
 
     #[test]
+    #[ignore = "slow: run by `cargo xtask test --only slow`"]
     fn comparing_keeps_first_run_and_swapping_twice_restores_it(
         run in any_setup(),
         before in any_setup(),

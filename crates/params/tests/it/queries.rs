@@ -155,6 +155,7 @@ proptest! {
     }
 
     #[test]
+    #[ignore = "slow: run by `cargo xtask test --only slow`"]
     fn parses_fragment_repeated_to_max_length(piece in ".{1,12}", url in query_strings()) {
         for piece in [piece, url + "&"] {
             if !piece.is_empty() {

@@ -93,6 +93,7 @@ fn client_detects_pause_only_when_it_reads_its_clock() {
 }
 
 #[test]
+#[ignore = "slow: run by `cargo xtask test --only slow`"]
 fn runs_with_same_observations_render_identically() {
     let mut differing_outcomes = 0;
     // Few random runs have a twin with another outcome, but a long pause without renewal does.

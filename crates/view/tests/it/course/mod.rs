@@ -36,6 +36,7 @@ fn each_exercise_starts_valid_and_unsolved() {
 }
 
 #[test]
+#[ignore = "slow: run by `cargo xtask test --only slow`"]
 fn published_solutions_pass_and_searches_report_bounds() {
     assert_eq!(solutions().len(), EXERCISES.len());
     for ((number, exercise), query_string) in (1..).zip(EXERCISES).zip(solutions()) {
@@ -111,6 +112,7 @@ fn wrong_impossibility_claim_fails_without_revealing_solution() {
 }
 
 #[test]
+#[ignore = "slow: run by `cargo xtask test --only slow`"]
 fn impossibility_claim_passes_only_with_attack_that_would_break_redis() {
     for faults in
         ["", "&scenario=custom&faults=pause:A:work:8", "&scenario=custom&faults=failover:service:3"]

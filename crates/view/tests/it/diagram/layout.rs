@@ -233,6 +233,7 @@ fn find_row_defect(run: &Run, diagram: &Diagram, now: Option<Time>) -> Option<St
 const RUNS: usize = 10_000;
 
 #[test]
+#[ignore = "slow: run by `cargo xtask test --only slow`"]
 fn random_runs_play_in_8_to_14_seconds_without_layout_defects() {
     let inputs: Vec<_> = sample(mixed_setups()).take(sweep::input_count(RUNS)).collect();
     let threads = 2;
@@ -286,6 +287,7 @@ fn marker_covers_no_token_if_tokens_crowd_storage() {
 }
 
 #[test]
+#[ignore = "slow: run by `cargo xtask test --only slow`"]
 fn no_duration_moves_lane_even_if_run_ends_before_its_fault() {
     let late_faults = [
         "service=kubernetes&scenario=custom&faults=crash:A:0.1,failover:service:4",
@@ -334,6 +336,7 @@ fn compared_runs_have_no_layout_defects() {
 }
 
 #[test]
+#[ignore = "slow: run by `cargo xtask test --only slow`"]
 fn diagram_and_log_stay_small_for_long_runs() {
     // In this run, the standby gives up and campaigns again thousands of times.
     let restless =
