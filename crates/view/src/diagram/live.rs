@@ -60,7 +60,9 @@ pub fn stand_in(run: &Resolved) -> Resolved {
 pub fn is_resumed_early(run: &Run, stand_in: &Run) -> bool {
     let outcome = |run: &Run| {
         let rejected = run.rejected_writes.first().map(|rejected| rejected.write.client);
-        (run.accepted_writes.len(), rejected, run.last_lost_update().is_some())
+        // Behind a pool, chance decides whether a release works, and so who else gets to write.
+        let accepted = (!run.setup().profile().is_pooled()).then_some(run.accepted_writes.len());
+        (accepted, rejected, run.last_lost_update().is_some())
     };
     run.last_lost_update().is_none() && outcome(run) != outcome(stand_in)
 }
@@ -193,8 +195,9 @@ fn stop(run: &Run, start: Time, limit: Time, expiry: Option<Time>) -> (Time, Sto
     } else if finished > limit {
         (limit, StopReason::Limit)
     } else {
-        // A client that gives up early leaves the expiry to wait for.
-        let last = expiry.unwrap_or(start).max(finished);
+        // A client that gives up early leaves the expiry to wait for, even if it has no keyframe.
+        let lost = run.first_attempts[0].lock_lost_at.filter(|lost| *lost < limit);
+        let last = expiry.or(lost).unwrap_or(start).max(finished);
         // The last write needs some width in the diagram before A can replace it.
         let settled = (last + last.since(start) / 5).min(limit);
         (if last > start { settled } else { idle }, StopReason::OthersFinished)

@@ -86,7 +86,8 @@ impl Drawing {
     /// do not move when the shapes appear.
     pub fn since(mut self, frame: &Frame, at: Time) -> Drawing {
         if !frame.has_reached(at) {
-            self.elements.retain(|element| !matches!(element, Element::Shape(..)));
+            let reserves = frame.may_reserve(at);
+            self.elements.retain(|element| reserves && !matches!(element, Element::Shape(..)));
         }
         self
     }

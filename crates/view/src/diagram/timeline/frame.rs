@@ -41,6 +41,12 @@ impl<'a> Frame<'a> {
         self.options.playhead.is_none_or(|playhead| !playhead.is_live || at <= playhead.now)
     }
 
+    /// Returns whether what happens at `at` may take up room before it is shown. In a live pause,
+    /// nothing after the end of the stand-in's pause is ever shown.
+    pub fn may_reserve(&self, at: Time) -> bool {
+        self.is_decided(at) || self.run.scenario_pause().is_none_or(|pause| at < pause.to)
+    }
+
     /// Returns the x coordinate of a time.
     pub fn x(&self, at: Time) -> f64 {
         self.left + self.axis.x(at)

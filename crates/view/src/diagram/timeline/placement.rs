@@ -59,6 +59,9 @@ impl PlacementPass {
     fn meet(&mut self, frame: &Frame, candidates: Vec<Candidate>) {
         let chosen = candidates.into_iter().find_map(|candidate| match candidate {
             Candidate::Label(label) => {
+                if matches!(label.visibility, Visibility::Since(at) if !frame.may_reserve(at)) {
+                    return None;
+                }
                 let placed = self.space.place(&label.texts, &label.constraints)?;
                 Some(placed_label(frame, &label, &placed).into())
             }

@@ -242,9 +242,12 @@ fn has_write_after_split(events: &[locksim_model::Event]) -> bool {
     })
 }
 
+const NO_LOCK_DELAY: &str = "the session gets a lock-delay of 0.";
+
 #[test]
 fn verdict_agrees_with_trace_table_and_json_export() {
-    for params in sample(any_setups()).take(sweep::input_count(3_000)) {
+    let zero_lock_delay = *run_query("service=consul&scenario=crash&lock-delay=0").params();
+    for params in sample(any_setups()).take(sweep::input_count(3_000)).chain([zero_lock_delay]) {
         let trace = run(params);
         let (verdict, outcome) = (verdict_of(&trace.analyzed()), &trace.outcome);
         // One note is about faults that do not occur, and says so.
@@ -296,9 +299,11 @@ fn verdict_agrees_with_trace_table_and_json_export() {
                 }),
             );
         }
+        claim(NO_LOCK_DELAY, trace.setup.profile().lock_delay().is_zero());
         claim(
             "lock-delay",
-            has_event(&trace, |kind| matches!(kind, EventKind::LockDelayBegan { .. })),
+            has_event(&trace, |kind| matches!(kind, EventKind::LockDelayBegan { .. }))
+                || !verdict.replace(NO_LOCK_DELAY, "").contains("lock-delay"),
         );
         claim(
             "stays held until the",

@@ -28,7 +28,7 @@ pub fn writes(frame: &Frame) -> Drawing {
         arrivals = frame
             .thin_out(arrivals, frame.min_bar_spacing(), |email| (email.write.sent_at, email.at));
     }
-    for arrival in &arrivals {
+    for arrival in arrivals.iter().filter(|arrival| frame.may_reserve(arrival.write.sent_at)) {
         drawing += write(frame, arrival);
     }
     drawing
