@@ -173,12 +173,15 @@ fn assigned_classes(sources: &str) -> Vec<&str> {
         .filter_map(|line| line.split("// ").next());
     let (mut classes, mut reach) = (Vec::new(), 0_usize);
     for line in code.filter(|line| !line.trim_start().starts_with("//")) {
-        let directives = line.split("class:").skip(1).filter_map(|rest| rest.split('=').next());
+        let directives =
+            line.split("class:").skip(1).filter_map(|rest| rest.split(['=', ' ']).next());
         let attributes = line.split("class=\"").skip(1).filter_map(|rest| rest.split('"').next());
         let is_computed = line.matches("class").count()
             > attributes.clone().count() + line.matches("class:").count();
         reach = if is_computed { REACH_IN_LINES } else { reach.saturating_sub(1) };
-        let strings = line.split('"').skip(1).step_by(2).map(|text| text.trim_end_matches('\\'));
+        // A string directly after an equals sign is the value of an attribute.
+        let quoted = line.split('"').zip(line.split('"').skip(1)).step_by(2);
+        let strings = quoted.filter(|(before, _)| !before.ends_with('=')).map(|(_, text)| text);
         let computed = strings.filter(|text| {
             reach > 0 && text.chars().all(|letter| is_name(letter) || letter == ' ')
         });
