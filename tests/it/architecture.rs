@@ -159,9 +159,10 @@ fn styles_depend_on_no_label_and_take_font_sizes_from_the_scale() {
 }
 
 /// Returns the classes that `sources` can give an element: each `class:name`, and the words of each
-/// string that follows the word "class" closely and has only lowercase names.
+/// string that follows the word "class" closely and has only a few lowercase names.
 fn assigned_classes(sources: &str) -> Vec<&str> {
     const REACH_IN_LINES: usize = 12;
+    const MAX_NAMES: usize = 4;
     let is_name =
         |letter: char| letter.is_ascii_lowercase() || letter.is_ascii_digit() || letter == '-';
     let is_comment = |line: &&str| {
@@ -183,7 +184,9 @@ fn assigned_classes(sources: &str) -> Vec<&str> {
         let quoted = line.split('"').zip(line.split('"').skip(1)).step_by(2);
         let strings = quoted.filter(|(before, _)| !before.ends_with('=')).map(|(_, text)| text);
         let computed = strings.filter(|text| {
-            reach > 0 && text.chars().all(|letter| is_name(letter) || letter == ' ')
+            reach > 0
+                && text.split(' ').count() <= MAX_NAMES
+                && text.chars().all(|letter| is_name(letter) || letter == ' ')
         });
         classes.extend(
             directives

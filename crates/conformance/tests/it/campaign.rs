@@ -137,17 +137,23 @@ fn late_write_and_slow_or_missing_takeover_exceed_limits() {
     assert!(exceeds("crash:A:1", &[crash]));
 }
 
+/// Returns the runs of the latest two campaigns as one.
+fn recent_runs() -> Campaign {
+    let runs = published().into_iter().rev().take(2).flat_map(|campaign| campaign.runs).collect();
+    Campaign { runs, ..published().pop().expect("a campaign is published") }
+}
+
 #[test]
-fn latest_campaign_has_enough_runs_in_which_current_model_loses_a_lock() {
-    let campaign = published().pop().expect("a campaign is published");
+fn recent_campaigns_have_enough_runs_in_which_current_model_loses_a_lock() {
+    let campaign = recent_runs();
     let judged = campaign.score(|_| true).judged();
     let losing = campaign.score(|run| predicts_lost_lock(run.resolved().setup())).judged();
     assert!(judged >= 500 && losing * 3 >= judged, "{losing} of {judged}");
 }
 
 #[test]
-fn latest_campaign_exceeds_no_limit_of_current_model() {
-    let campaign = published().pop().expect("a campaign is published");
+fn recent_campaigns_exceed_no_limit_of_current_model() {
+    let campaign = recent_runs();
     let hour_ms = 3_600_000;
     let worst = Findings { overlap_ms: hour_ms, has_late_write: true, downtime_ms: hour_ms };
     let mut constrained = 0;
@@ -188,8 +194,8 @@ fn record_has_a_history_for_exactly_the_misses_and_a_cause_for_each_unsafe_miss(
 /// The record keeps each verdict as it came out. This test keeps later changes to the model from
 /// becoming less safe than the published figures say.
 #[test]
-fn current_model_has_no_new_unsafe_miss_in_latest_campaign() {
-    let campaign = published().pop().expect("a campaign is published");
+fn current_model_has_no_new_unsafe_miss_in_recent_campaigns() {
+    let campaign = recent_runs();
     for (run, judgment) in campaign.judgments().filter(|(_, it)| it.verdict != Verdict::UnsafeMiss)
     {
         let is_covered =

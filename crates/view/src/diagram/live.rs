@@ -195,9 +195,9 @@ fn stop(run: &Run, start: Time, limit: Time, expiry: Option<Time>) -> (Time, Sto
     } else if finished > limit {
         (limit, StopReason::Limit)
     } else {
-        // A client that gives up early leaves the expiry to wait for, even if it has no keyframe.
+        // A client that gives up early leaves the expiry to wait for, and any grace period after it.
         let lost = run.first_attempts[0].lock_lost_at.filter(|lost| *lost < limit);
-        let last = expiry.or(lost).unwrap_or(start).max(finished);
+        let last = expiry.max(lost).unwrap_or(start).max(finished);
         // The last write needs some width in the diagram before A can replace it.
         let settled = (last + last.since(start) / 5).min(limit);
         (if last > start { settled } else { idle }, StopReason::OthersFinished)
