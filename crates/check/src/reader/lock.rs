@@ -699,6 +699,9 @@ fn to_url_value(key: Option<&Key>, value: OptionValue) -> Result<(String, &'stat
             .map(|it| format!("{} s", (it * 1e9).round() / 1e9))
             .or(text)
             .unwrap_or("this value".into());
-        format!("it is {shown}, but the model allows {}", key.kind.describe_allowed())
+        // The hint about the units of a URL means nothing in code.
+        let allowed = key.kind.describe_allowed();
+        let range = allowed.split(" (").next().unwrap_or_default();
+        format!("{shown} is outside the model’s range ({range})")
     })
 }
