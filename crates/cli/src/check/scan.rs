@@ -72,19 +72,21 @@ impl<'a> Entry<'a> {
             let name = text[flag.clone()].trim_start_matches('-').split(['=', ' ', '"']).next();
             name.is_some_and(|name| other.file.text.contains(&format!("\"{name}\"")))
         };
-        let is_program = other.lock.role == Role::Lock
-            && !COMPONENTS.iter().any(|component| text.contains(component));
+        let is_program = || {
+            other.lock.role == Role::Lock
+                && !COMPONENTS.iter().any(|component| text.contains(component))
+        };
         self.lock.kind == other.lock.kind
             && (self.is_test() || !other.is_test())
             && match self.lock.role {
                 Role::Defaults => false,
                 Role::Lock => other.lock.defaults.is_some(),
                 Role::Flags => {
-                    is_program && self.lock.readings.iter().all(|flag| is_declared(&flag.span))
+                    is_program() && self.lock.readings.iter().all(|flag| is_declared(&flag.span))
                 }
                 Role::Switch => {
                     let name = &text[self.lock.span.clone()];
-                    is_program
+                    is_program()
                         && (name == OPERATOR_FLAG
                             || !name.starts_with('-')
                             || is_declared(&self.lock.span))
