@@ -22,7 +22,7 @@ use locksim_model::limits::{DataLoss, Limit, LimitValue, Limits, OutageLimit};
 use locksim_model::search::{Bounds, FaultKinds, Search, SearchResult};
 use locksim_model::{FaultKind, Property};
 use locksim_params::search::{parse_kinds, parse_max_faults, parse_property};
-use locksim_params::{Keyword, Query, ResolvedQuery};
+use locksim_params::{Keyword, Query, ResolvedQuery, extract_query};
 use locksim_view::course::Exercise;
 use locksim_view::diagram;
 use locksim_view::diagram::{Diagram, Placement, Scene, Theme, svg_file};
@@ -186,16 +186,6 @@ fn write_output(output: Output) -> ExitCode {
             ExitCode::FAILURE
         }
         Ok(()) | Err(_) => ExitCode::SUCCESS,
-    }
-}
-
-/// Returns the query string of an argument, which may be a bare query or a full URL.
-fn extract_query(argument: &str) -> &str {
-    let argument = argument.trim().split('#').next().unwrap_or_default();
-    match argument.split_once('?') {
-        Some((path, query)) if !path.contains('=') => query,
-        None if argument.contains("://") && !argument.contains('=') => "",
-        Some(_) | None => argument,
     }
 }
 

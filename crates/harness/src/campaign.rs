@@ -12,8 +12,8 @@ use locksim_conformance::campaign::{
 use locksim_conformance::clients::{Case, Prediction};
 use locksim_conformance::history::{Action, Entry, History};
 use locksim_model::{Duration, FaultKind};
-use locksim_params::Keyword;
 use locksim_params::library::{LibraryId, LibrarySpec};
+use locksim_params::{Keyword, extract_query};
 
 use crate::batch::{PROJECT_ROOT, parse_query, run_all};
 use crate::storage;
@@ -113,7 +113,7 @@ pub fn judge(path: PathBuf) -> Result<()> {
 ///
 /// Fails if there is no example code for the link, or if the run is a miss.
 pub async fn replay(link: &str) -> Result<()> {
-    let query = link.split_once('?').map_or(link, |(_, query)| query);
+    let query = extract_query(link);
     let run = parse_query(query)?;
     ensure!(
         run.params().snippet().is_some(),

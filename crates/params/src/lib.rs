@@ -61,7 +61,7 @@ use locksim_model::{Duration, StorageCheckKind};
 pub use notice::Notice;
 pub use options::{changed_options, options};
 pub use params::Params;
-pub use parser::QueryParser;
+pub use parser::{QueryParser, extract_query};
 pub use quiz::{Quiz, QuizSubject};
 pub use resolved::Resolved;
 pub use resolved_query::ResolvedQuery;

@@ -13,6 +13,16 @@ use crate::Keyword;
 /// removed.
 const LEGACY_MAP_KEYWORD: &str = "map";
 
+/// Returns the query string in `text`, which may be a bare query or a full URL.
+pub fn extract_query(text: &str) -> &str {
+    let text = text.trim().split('#').next().unwrap_or_default();
+    match text.split_once('?') {
+        Some((path, query)) if !path.contains('=') => query,
+        None if text.contains("://") && !text.contains('=') => "",
+        Some(_) | None => text,
+    }
+}
+
 /// A parser that builds a query one URL parameter at a time.
 pub struct QueryParser {
     /// The query whose values are used when a URL parameter has an invalid value.

@@ -20,9 +20,9 @@ use locksim_check::text::Report;
 use locksim_check::text::excerpt::STRAY_COMMENT;
 use locksim_check::text::lookup::{look_up, unsupported_tool, violated_rule};
 use locksim_params::library::LibrarySpec;
-use locksim_params::{Keyword, Notice, schema};
+use locksim_params::{Keyword, Notice, extract_query, schema};
 
-use super::{Format, extract_query, replace_nbsp, text_output, write_output};
+use super::{Format, replace_nbsp, text_output, write_output};
 
 /// The arguments of `locksim check`.
 #[derive(Args)]

@@ -1,6 +1,6 @@
 //! Reads submitted homework, in which each line has a student's name and then their URLs.
 
-use locksim_params::{Notice, Query, ResolvedQuery};
+use locksim_params::{Notice, Query, ResolvedQuery, extract_query};
 
 /// The query parameter that identifies a URL as an answer.
 const EXERCISE_PARAM: &str = "exercise=";
@@ -40,8 +40,7 @@ pub fn parse_submissions(text: &str) -> Vec<Submission> {
 }
 
 fn parse_answer(url: &str) -> Result<ResolvedQuery, String> {
-    let query = url.split_once('?').map_or(url, |(_, query)| query).trim_end_matches([',', ';']);
-    let (query, notices) = Query::parse(query.split('#').next().unwrap_or_default());
+    let (query, notices) = Query::parse(extract_query(url).trim_end_matches([',', ';']));
     // Ignore unknown URL parameters, because chat and email clients append their own.
     let is_fatal =
         |notice: &&Notice| notice.is_error() && !matches!(notice, Notice::UnknownKey { .. });
