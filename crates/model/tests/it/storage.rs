@@ -7,8 +7,8 @@ use locksim_model::{EventKind, FaultKind, OutcomeClass, ServiceKind, StorageChec
 use locksim_params::{Params, Scenario};
 use locksim_test_support::{
     A, B, SimulatedRun, custom_setups, final_outcome, has_event, millis, run, run_query, sample,
-    seconds, seeded, services_with_lock_values, services_with_tokens, update_setups, write_results,
-    writes,
+    seconds, seeded, services_with_lock_values, services_with_tokens, sweep, update_setups,
+    write_results, writes,
 };
 use proptest::prelude::*;
 
@@ -36,19 +36,21 @@ fn revives_key(trace: &SimulatedRun) -> bool {
         })
 }
 
-/// Asserts that fencing `prevents` a violation in 1,000 random runs with unique tokens, and that enough
-/// of them have that violation without it.
-fn assert_fencing(fence_reads: bool, prevents: fn(&SimulatedRun) -> bool) {
+/// Asserts that no random run with fencing and unique tokens has a violation, and that enough of
+/// them have it without fencing.
+fn assert_fencing(fence_reads: bool, has_violation: fn(&SimulatedRun) -> bool) {
     let inputs = sample(prop_oneof![update_setups(), custom_setups(services_with_tokens())]);
     let fenced =
         inputs.filter_map(|params| with_storage(params, StorageCheckKind::Fencing, fence_reads));
     let mut hits = 0;
-    for params in fenced.filter(|params| !tokens_may_repeat(params)).take(1_000) {
-        assert!(!prevents(&run(params)), "{}", params.resolve().print());
+    for params in
+        fenced.filter(|params| !tokens_may_repeat(params)).take(sweep::input_count(10_000))
+    {
+        assert!(!has_violation(&run(params)), "{}", params.resolve().print());
         let unchecked = with_storage(params, StorageCheckKind::Unchecked, false);
-        hits += usize::from(unchecked.is_some_and(|params| prevents(&run(params))));
+        hits += usize::from(unchecked.is_some_and(|params| has_violation(&run(params))));
     }
-    assert!(hits >= 10, "fencing matters in only {hits} runs");
+    assert!(hits >= sweep::input_count(100), "fencing matters in only {hits} runs");
 }
 
 #[test]
