@@ -1,6 +1,7 @@
 //! Draws the lock lane, which shows the holder from the lock service's point of view.
 
 use locksim_analysis::run::{Interval, Tenure};
+use locksim_model::activity::{Activity, Blocker};
 use locksim_model::event::LockEndReason;
 use locksim_model::{Duration, Time};
 
@@ -163,13 +164,14 @@ fn free_until_poll(frame: &Frame, index: usize) -> Option<Drawing> {
         return None;
     }
     let [tenure, next, ..] = &run.tenures[index..] else { return None };
-    let (waiter, span) =
-        (run.attempt_for_tenure(index + 1), Interval { from: tenure.span.to, to: next.span.from });
-    let is_undisturbed =
-        !waiter.has_faults() && run.lost_messages(waiter.id).all(|streak| streak.last < span.from);
-    (waiter.requested_at? < span.from && is_undisturbed).then(|| {
+    let span = Interval { from: tenure.span.to, to: next.span.from };
+    let only_polls = run.trace.causes.activities_in(next.client, span).all(|wait| {
+        matches!(wait.activity, Activity::Waiting(Blocker::NextPoll | Blocker::MessageInFlight))
+    });
+    only_polls.then(|| {
         let area = frame.area(frame.lanes.holder_at(span.to), span);
-        let free = Label::in_bar(frame, labels::free_until_poll(waiter.id), area, ColorRole::Muted);
+        let free =
+            Label::in_bar(frame, labels::free_until_poll(next.client), area, ColorRole::Muted);
         label(Priority::Routine, free.regular().tight().since(span.to))
     })
 }
