@@ -409,7 +409,10 @@ impl Context<'_> {
                 self.params.max_session.map(|_| self.session_cap()).unwrap_or_default()
             ),
             LimitValue::Unknown => {
-                "The model cannot determine how much your settings tolerate.".into()
+                let fault = if requirement == Requirement::Outage { "outage" } else { "pause" };
+                format!(
+                    "The model cannot determine the longest {fault} that your settings tolerate."
+                )
             }
             LimitValue::Finite(_) | LimitValue::Impossible | LimitValue::Unbounded => {
                 format!("In the worst case, your settings tolerate none at all{condition}.")

@@ -1,5 +1,7 @@
 //! Describes what a fix costs.
 
+use locksim_model::Duration;
+use locksim_model::limits::LimitValue;
 use locksim_params::ranges;
 use locksim_params::schema::{self, name};
 use locksim_view::text::capitalize;
@@ -43,6 +45,18 @@ pub fn describe_tradeoffs(current: &Diagnosis, proposed: &Diagnosis) -> Vec<Stri
         .collect()
 }
 
+/// Returns a tolerance for comparison with another: zero if nothing is tolerated, and
+/// [`Duration::FOREVER`] if everything is. An unknown one cannot be compared, and gives `None`.
+fn known_tolerance(requirement: Requirement, diagnosis: &Diagnosis) -> Option<Duration> {
+    let measurement = diagnosis.measurement(requirement)?;
+    match measurement.limit.duration {
+        LimitValue::Unknown => None,
+        LimitValue::Impossible => Some(Duration::ZERO),
+        LimitValue::Finite(_) => rounded_limit(requirement, measurement),
+        LimitValue::Unbounded => Some(Duration::FOREVER),
+    }
+}
+
 /// Returns what a leader gains by a longer lease, or `None` for any other fix.
 pub fn describe_gain(current: &Diagnosis, proposed: &Diagnosis) -> Option<String> {
     let (before, after) = (&current.query.lock, &proposed.query.lock);
@@ -50,18 +64,17 @@ pub fn describe_gain(current: &Diagnosis, proposed: &Diagnosis) -> Option<String
     let runs = effective_settings(&current.query.run()).params().rule_violation().is_none();
     (runs && after.workload.is_leader() && after.lease > before.lease).then_some(())?;
     let gain = |(requirement, fault)| {
-        let limit =
-            |diagnosis: &Diagnosis| rounded_limit(requirement, diagnosis.measurement(requirement)?);
-        let (before, after) = (limit(current).unwrap_or_default(), limit(proposed)?);
-        let [from, to] = [before, after].map(format_exact_nowrap);
+        let before = known_tolerance(requirement, current);
+        let after = rounded_limit(requirement, proposed.measurement(requirement)?)?;
         let required = proposed.measurement(requirement)?.required;
         let margin =
-            required.filter(|required| before < *required && with_margin(*required) <= after);
+            required.filter(|required| before < Some(*required) && with_margin(*required) <= after);
         let margin = margin
             .map(|required| format!(" (your {} plus a margin)", format_exact_nowrap(required)));
-        (before < after).then(|| {
-            format!("{fault} of up to {to}{} instead of {from}", margin.unwrap_or_default())
-        })
+        let from = before.map(|before| format!(" instead of {}", format_exact_nowrap(before)));
+        let [margin, from] = [margin, from].map(Option::unwrap_or_default);
+        (before.unwrap_or_default() < after)
+            .then(|| format!("{fault} of up to {}{margin}{from}", format_exact_nowrap(after)))
     };
     let faults = [(Requirement::Outage, "an outage"), (Requirement::Pause, "a pause")];
     let gains: Vec<String> = faults.into_iter().filter_map(gain).collect();
@@ -147,18 +160,19 @@ fn lost_tolerance(
         Requirement::Outage => "An outage",
         _ => "A pause",
     };
-    let remaining = rounded_limit(requirement, after).unwrap_or_default();
+    let remaining = known_tolerance(requirement, proposed)?;
     let limit = if remaining.is_zero() {
         "any duration".into()
     } else {
         format!("more than {}", format_exact_nowrap(remaining))
     };
-    let former = rounded_limit(requirement, before);
-    let previous = former.map_or("there was no limit".into(), |limit| {
-        format!("the limit was {}", format_exact_nowrap(limit))
-    });
-    let is_visible = former.is_none_or(|limit| remaining < limit);
-    (after.limit.duration < before.limit.duration && is_visible)
+    let former = known_tolerance(requirement, current)?;
+    let previous = if former == Duration::FOREVER {
+        "there was no limit".into()
+    } else {
+        format!("the limit was {}", format_exact_nowrap(former))
+    };
+    (after.limit.duration < before.limit.duration && remaining < former)
         .then(|| format!("{subject} of {limit} can now cost you the lock (before, {previous})."))
 }
 

@@ -6,6 +6,7 @@ use locksim_check::adviser::{
 };
 use locksim_check::symptoms::Cause;
 use locksim_check::text::{FindingText, Report};
+use locksim_model::limits::LimitValue;
 use locksim_model::search::{Bounds, FaultKinds};
 use locksim_model::{FaultKind, Property, ServiceKind};
 use locksim_params::Keyword;
@@ -71,7 +72,10 @@ fn is_worse(cost: &str, before: &Diagnosis, after: &Diagnosis) -> bool {
     let limits = |requirement| {
         [before, after].map(|lock| Some(lock.measurement(requirement)?.limit.duration))
     };
-    let falls = |requirement| !limits(requirement).is_sorted();
+    let falls = |requirement| {
+        !limits(requirement).is_sorted()
+            && !limits(requirement).contains(&Some(LimitValue::Unknown))
+    };
     let runs = [before, after].map(|lock| effective_settings(&lock.query.run()));
     let ([old, new], [was, is]) =
         (runs.map(|run| *run.params()), limits(Requirement::FailoverTime));
