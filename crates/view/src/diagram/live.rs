@@ -195,8 +195,10 @@ fn stop(run: &Run, start: Time, limit: Time, expiry: Option<Time>) -> (Time, Sto
     } else if finished > limit {
         (limit, StopReason::Limit)
     } else {
-        // A client that gives up early leaves the expiry to wait for, and any grace period after it.
-        let lost = run.first_attempts[0].lock_lost_at.filter(|lost| *lost < limit);
+        // If the others finish early, the lease has yet to end, for the service and by A's own clock.
+        let holder = &run.first_attempts[0];
+        let in_pause = |at: Option<Time>| at.filter(|at| *at < limit);
+        let lost = in_pause(holder.lock_lost_at).max(in_pause(holder.lease_expired_at));
         let last = expiry.max(lost).unwrap_or(start).max(finished);
         // The last write needs some width in the diagram before A can replace it.
         let settled = (last + last.since(start) / 5).min(limit);
