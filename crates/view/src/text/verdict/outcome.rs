@@ -248,13 +248,13 @@ impl VerdictWriter<'_> {
                 match (hung_request.map(format_approx), next_poll.map(format_approx)) {
                     (None, None) => format!("once {backend} is back, {who}"),
                     (None, Some(sleep)) => {
-                        format!("{client} asks again {sleep} after {backend} is back. It")
+                        format!("{who} asks again {sleep} after {backend} is back. It")
                     }
                     (Some(hang), None) => format!(
                         "{client}’s last request hangs until its timeout, {hang} after {backend} is back. Then {who}"
                     ),
                     (Some(hang), Some(sleep)) => format!(
-                        "{client}’s last request hangs until its timeout, {hang} after {backend} is back. Client {client} polls again {sleep} later. It"
+                        "{client}’s last request hangs until its timeout, {hang} after {backend} is back. Client {who} polls again {sleep} later. It"
                     ),
                 }
             }

@@ -49,7 +49,8 @@ fn words_in_step(assumption: Assumption) -> Option<&'static str> {
 #[test]
 fn run_has_at_most_two_optional_notes_and_keeps_its_assumptions() {
     let mut assumptions = 0;
-    for run in random_runs().chain(menu_runs()) {
+    let late_retry = "service=shedlock&scenario=outage&fence-reads=on&renew=on&abort=on&retry-work=on&clients=5&seed=3321082321&retry=1684.458";
+    for run in random_runs().chain(menu_runs()).chain([Run::of(&resolve_query(late_retry))]) {
         let explanation = explain(&run);
         let verdict = verdict(&run, &explanation);
         let (text, params) = (verdict.reason().replace('\u{a0}', " "), run.params());
