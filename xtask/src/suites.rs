@@ -42,7 +42,9 @@ impl Suite {
                 });
                 // Most of the slow tests are sweeps.
                 let slow = selection.exhaustive.then_some("--include-ignored");
-                test_step("Native tests", everyday().arg("--").args(skipped).args(slow)).map(Some)
+                // A long run should report the failures of every crate, not only of the first.
+                let tests = everyday().args(selection.exhaustive.then_some("--no-fail-fast"));
+                test_step("Native tests", tests.arg("--").args(skipped).args(slow)).map(Some)
             }
             Suite::Slow => {
                 let package = |name| cargo_test().args(["--package", name]);
