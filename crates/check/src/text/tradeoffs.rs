@@ -160,13 +160,15 @@ fn lost_tolerance(
         Requirement::Outage => "An outage",
         _ => "A pause",
     };
-    let remaining = known_tolerance(requirement, proposed)?;
+    let rounded = (known_tolerance(requirement, current)?, known_tolerance(requirement, proposed)?);
+    // A loss that the rounding would hide needs more digits.
+    let exact = before.limit.duration.finite().zip(after.limit.duration.finite());
+    let (former, remaining) = exact.filter(|_| rounded.0 <= rounded.1).unwrap_or(rounded);
     let limit = if remaining.is_zero() {
         "any duration".into()
     } else {
         format!("more than {}", format_exact_nowrap(remaining))
     };
-    let former = known_tolerance(requirement, current)?;
     let previous = if former == Duration::FOREVER {
         "there was no limit".into()
     } else {
