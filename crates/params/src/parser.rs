@@ -17,7 +17,7 @@ const LEGACY_MAP_KEYWORD: &str = "map";
 pub fn extract_query(text: &str) -> &str {
     let text = text.trim().split('#').next().unwrap_or_default();
     match text.split_once('?') {
-        Some((path, query)) if !path.contains('=') => query,
+        Some((path, query)) if path.contains("://") || !path.contains('=') => query,
         None if text.contains("://") && !text.contains('=') => "",
         Some(_) | None => text,
     }

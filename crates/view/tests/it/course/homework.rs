@@ -21,6 +21,7 @@ fn line_has_a_name_and_then_any_number_of_urls() {
         "Lee, Zoë @1 @2",
         "Lee, Zoë: @1&fbclid=x and @2#task",
         "\u{feff}\"Lee, Zoë\",\"@1\",\"@2\"",
+        "Lee, Zoë url=@1 @2",
         "Lee, Zoë;@1, @2;",
         "Lee, Zoë\tpause=9&exercise=1\t@2",
     ] {
