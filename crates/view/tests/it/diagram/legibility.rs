@@ -48,12 +48,15 @@ fn client_polygons(diagram: &Diagram) -> impl Iterator<Item = &[Point]> {
 
 #[test]
 fn released_lock_is_free_until_a_poll_only_if_nothing_else_blocks_the_waiter() {
-    let has_label = |fault| {
-        let query = "library=client-go&shutdown=release&scenario=custom&faults=stop:A:2.4";
-        !texts(&draw(&[query, fault].concat(), WIDTHS[0]), "until B polls").is_empty()
+    let has_label = |faults| {
+        let query = "library=client-go&shutdown=release&scenario=custom&faults=";
+        !texts(&draw(&[query, faults].concat(), WIDTHS[0]), "until B polls").is_empty()
     };
-    assert_eq!(["", ",pause:B:1:0.1"].map(has_label), [true; 2]);
-    assert_eq!([",pause:B:2.5:6", ",outage:service:2.5:6"].map(has_label), [false; 2]);
+    assert!(has_label("stop:A:2.4"));
+    assert!(has_label("stop:A:2.4,pause:B:1:0.1"));
+    assert!(!has_label("stop:A:2.4,pause:B:2.5:6"));
+    assert!(!has_label("stop:A:2.4,outage:service:2.5:6"));
+    assert!(!has_label("stop:A:4.1&latency=1000&starts=0,5.1"));
 }
 
 #[test]

@@ -165,9 +165,10 @@ fn free_until_poll(frame: &Frame, index: usize) -> Option<Drawing> {
     }
     let [tenure, next, ..] = &run.tenures[index..] else { return None };
     let span = Interval { from: tenure.span.to, to: next.span.from };
-    let only_polls = run.trace.causes.activities_in(next.client, span).all(|wait| {
-        matches!(wait.activity, Activity::Waiting(Blocker::NextPoll | Blocker::MessageInFlight))
-    });
+    let mut waits = (run.trace.causes.activities_in(next.client, span))
+        .filter(|wait| wait.activity != Activity::Waiting(Blocker::MessageInFlight))
+        .map(|wait| wait.activity == Activity::Waiting(Blocker::NextPoll));
+    let only_polls = waits.next()? && waits.all(|is_poll| is_poll);
     only_polls.then(|| {
         let area = frame.area(frame.lanes.holder_at(span.to), span);
         let free =
