@@ -6,9 +6,12 @@
 
 use locksim_analysis::Run;
 use locksim_analysis::sort::CompactSort as _;
+use locksim_model::engine::StepBudget;
+use locksim_model::trace::Recording;
 use locksim_model::{ClientId, Duration, EventKind, Time};
 use locksim_params::{PauseMeaning, Resolved, ranges};
 
+use super::pending::QUICK_SCENE_MAX_STEPS;
 use super::story::{KeyframeKind, Playhead, select_keyframes};
 use crate::text::live::{self, StopReason};
 
@@ -181,7 +184,7 @@ impl LivePause {
     /// Returns the pause that a press after `elapsed_ms` sets. It is rounded up to the next tenth of
     /// a second, so that A resumes after everything that the reader has seen.
     pub fn pause_at(&self, elapsed_ms: f64) -> Duration {
-        (self.time_at(elapsed_ms).since(self.cues[0].at) + TICK).round_up(PAUSE_STEP)
+        pause_until(self.cues[0].at, self.time_at(elapsed_ms))
     }
 }
 
@@ -195,15 +198,38 @@ fn stop(run: &Run, start: Time, limit: Time, expiry: Option<Time>) -> (Time, Sto
     } else if finished > limit {
         (limit, StopReason::Limit)
     } else {
-        // If the others finish early, the lease has yet to end, for the service and by A's own clock.
-        let holder = &run.first_attempts[0];
-        let in_pause = |at: Option<Time>| at.filter(|at| *at < limit);
-        let lost = in_pause(holder.lock_lost_at).max(in_pause(holder.lease_expired_at));
+        // A client that gives up early leaves the expiry to wait for, and any grace period after it.
+        let lost = run.first_attempts[0].lock_lost_at.filter(|lost| *lost < limit);
         let last = expiry.max(lost).unwrap_or(start).max(finished);
         // The last write needs some width in the diagram before A can replace it.
         let settled = (last + last.since(start) / 5).min(limit);
-        (if last > start { settled } else { idle }, StopReason::OthersFinished)
+        let earliest = if last > start { settled } else { idle };
+        (extend_until_decided(run, start, earliest, limit), StopReason::OthersFinished)
     }
+}
+
+/// Doubles the pause from `start` to `stop`, up to `limit`, until it has the stand-in's outcome. A's
+/// own timers can still be running, and the trace shows them only when A resumes. Gives up if the
+/// reruns would block the page.
+fn extend_until_decided(stand_in: &Run, start: Time, mut stop: Time, limit: Time) -> Time {
+    let budget = StepBudget::of(QUICK_SCENE_MAX_STEPS);
+    while stop < limit {
+        let pause = pause_until(start, stop);
+        let resumed = stand_in.resolved.edit(|params| params.pause = pause);
+        let mut recording = Recording::new(resumed.setup());
+        recording.advance(&budget);
+        if budget.is_exhausted()
+            || !is_resumed_early(&Run::from_trace(&resumed, recording.finish()), stand_in)
+        {
+            break;
+        }
+        stop = (stop + pause).min(limit);
+    }
+    stop
+}
+
+fn pause_until(start: Time, press: Time) -> Duration {
+    (press.since(start) + TICK).round_up(PAUSE_STEP)
 }
 
 /// Sets the playback time of each cue, and returns that of the last.

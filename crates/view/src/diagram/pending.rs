@@ -9,7 +9,7 @@ use super::scene::{Placement, Scene, SceneSpec, Verdicts, quick_verdict};
 use super::timeline::ComparedRun;
 
 /// The maximum number of steps that [`Scene::try_quick`] simulates across all of a scene's runs.
-const QUICK_SCENE_MAX_STEPS: u64 = 30_000;
+pub(super) const QUICK_SCENE_MAX_STEPS: u64 = 30_000;
 
 impl Scene {
     /// Returns the scene for `spec`, or `None` if computing it would cause a noticeable delay. In

@@ -61,6 +61,7 @@ fn random_pauses() -> impl Iterator<Item = Paused> {
         "service=postgres&renew=off&check=on&jitter=174&seed=4179160089&pool=transaction",
         "service=redlock&storage=conditional&renew=off&retry-work=on&work=1.133566&clients=5&jitter=43.004&seed=3913694138&retry=60000",
         "service=kubernetes&abort=on&clients=5&jitter=808.757&seed=2308268082",
+        "service=kubernetes&lease=2.75&deadline=3.1&starts=0.475&worst-backoff=on",
     ];
     (listed.map(resolve_query).into_iter())
         .chain(random.filter(|run| can_pause(&Run::of(run))).take(sweep::input_count(1_500)))
