@@ -7,8 +7,7 @@
 use locksim_analysis::Run;
 use locksim_analysis::sort::CompactSort as _;
 use locksim_model::engine::StepBudget;
-use locksim_model::trace::Recording;
-use locksim_model::{ClientId, Duration, EventKind, Time};
+use locksim_model::{ClientId, Duration, EventKind, Time, Trace};
 use locksim_params::{PauseMeaning, Resolved, ranges};
 
 use super::pending::QUICK_SCENE_MAX_STEPS;
@@ -216,11 +215,8 @@ fn extend_until_decided(stand_in: &Run, start: Time, mut stop: Time, limit: Time
     while stop < limit {
         let pause = pause_until(start, stop);
         let resumed = stand_in.resolved.edit(|params| params.pause = pause);
-        let mut recording = Recording::new(resumed.setup());
-        recording.advance(&budget);
-        if budget.is_exhausted()
-            || !is_resumed_early(&Run::from_trace(&resumed, recording.finish()), stand_in)
-        {
+        let trace = Trace::with_budget(resumed.setup(), &budget);
+        if budget.is_exhausted() || !is_resumed_early(&Run::from_trace(&resumed, trace), stand_in) {
             break;
         }
         stop = (stop + pause).min(limit);
