@@ -350,7 +350,8 @@ fn refuses_waiter(run: &Run) -> bool {
     })
 }
 
-fn hides_server(fault: &Fault) -> bool {
+/// Returns whether `fault` partitions a client from a single server.
+pub(crate) fn hides_server(fault: &Fault) -> bool {
     fault.kind == FaultKind::Partition && fault.target.server().is_some()
 }
 

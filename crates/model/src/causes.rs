@@ -7,7 +7,7 @@ use std::ops::Index;
 
 use crate::activity::{Activity, Blocker};
 use crate::fact::{AbandonReason, Lease, MessageFate, MessageHeader, MessageTopic};
-use crate::fault::{Fault, FaultKind, OutageMode};
+use crate::fault::{Fault, OutageMode};
 use crate::node::{Attempt, ClientId, ServerId};
 use crate::time::{Duration, Interval, Time};
 
@@ -146,11 +146,6 @@ impl ObservedFault {
     /// Returns whether the fault is in effect at some time from `from` to `to`, both inclusive.
     pub fn overlaps(&self, from: Time, to: Time) -> bool {
         self.span.from <= to && (from < self.span.to || from <= self.span.from)
-    }
-
-    /// Returns whether the fault adjusts a clock.
-    pub fn is_clock_change(&self) -> bool {
-        matches!(self.fault.kind, FaultKind::ClockJump | FaultKind::ClockRollback)
     }
 
     /// Returns whether the fault makes the whole service unavailable.

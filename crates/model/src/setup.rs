@@ -15,6 +15,7 @@ use super::node::ClientId;
 use super::outcome::StorageGuarantee;
 use super::protocol::{
     ClientRules, LockOptions, Protocol, RecordRules, RenewalRetry, SilenceTimeout, reply_timeout,
+    round_trip_timeout,
 };
 use super::random::Backoff;
 use super::service::{Service, ServiceProfile};
@@ -452,7 +453,7 @@ impl Setup {
         let deadline = self.renewal_deadline().unwrap_or_default();
         // The client still waits for the reply to its last attempt.
         let last_reply =
-            deadline.saturating_sub(rules.deadline_margin) + self.max_latency() * 5 / 2;
+            deadline.saturating_sub(rules.deadline_margin) + round_trip_timeout(self.max_latency());
         let retry_window = last_reply.max(self.renewal_timeout()).min(deadline);
         LockOptions {
             lease: self.granted_lease(),

@@ -62,6 +62,11 @@ impl StorageCheck {
         }
     }
 
+    /// Returns `token`, or `None` if storage does not check fencing tokens.
+    pub fn checked_token(self, token: Option<Token>) -> Option<Token> {
+        token.filter(|_| self.kind() == StorageCheckKind::Fencing)
+    }
+
     /// Returns whether storage records the fencing token of a read.
     pub fn fences_reads(self) -> bool {
         matches!(self, StorageCheck::Fencing { on_reads: true, .. })

@@ -454,7 +454,7 @@ impl<'a> ChainBuilder<'a> {
 
     fn dropped_waiter(&self, waiter: &ClientAttempt) -> Option<Chain> {
         let (run, gives_up) = (self.run, rival::gives_up(self.run, waiter)?);
-        if let Some(late) = run.accepted_writes.iter().find(|write| !write.has_lock)
+        if let Some(late) = run.unlocked_writes().next()
             && let Some(index) = run.attempt_of(late.sent.event).tenure
             && matches!(gives_up.kind, StepKind::Rival(_, Rival::StopsPolling(..)))
         {

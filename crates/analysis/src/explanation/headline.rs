@@ -134,11 +134,8 @@ impl Headline {
     /// Returns the headline of a run in which no write is lost or rejected.
     fn without_loss(run: &Run) -> Headline {
         let safe = run.accepted_writes.last().map(|last| last.authors.clone()).unwrap_or_default();
-        let has_written = |client: &ClientId| {
-            run.accepted_writes.iter().any(|accepted| accepted.write.client == *client)
-        };
         let missing: Vec<ClientId> =
-            run.setup().client_ids().filter(|client| !has_written(client)).collect();
+            run.setup().client_ids().filter(|&client| !run.has_written(client)).collect();
         if missing.is_empty() || run.is_recurring() {
             Headline::NothingLost
         } else {
@@ -169,10 +166,9 @@ impl Headline {
                     && !clients.is_empty()
                     && run.trace.outcome.waiting.is_empty() =>
             {
-                let late = run.accepted_writes.iter().find(|accepted| !accepted.has_lock);
                 Headline::GivesUp {
                     waiters: clients,
-                    late_writer: late.map(|late| late.write.client),
+                    late_writer: run.unlocked_writes().next().map(|late| late.write.client),
                 }
             }
             Property::Stuck => Headline::Stuck(clients),

@@ -61,7 +61,7 @@ impl Succession<'_> {
                         | TakeoverDelay::PartitionedRelease
                 )
             );
-        let leaderless = self.ended_downtime().filter(|downtime| {
+        let leaderless = ended_by(self.downtime, self.next).filter(|downtime| {
             run.workload().is_leader() && downtime.last_tenure == Some(holder.index)
         });
         let keys = run.keys.iter().filter(|key| {
@@ -204,7 +204,7 @@ impl Succession<'_> {
         {
             self.recovery(whole)
         } else {
-            self.ended_downtime().is_some_and(polls).then_some(TakeoverDelay::Polling)
+            ended_by(self.downtime, self.next).is_some_and(polls).then_some(TakeoverDelay::Polling)
         }
     }
 
@@ -229,11 +229,11 @@ impl Succession<'_> {
             time_until_end(Blocker::NextPoll, back_at + hung_request.unwrap_or_default());
         Some(TakeoverDelay::Outage { hung_request, next_poll })
     }
+}
 
-    /// Returns the longest downtime of the run if the next client ends it.
-    fn ended_downtime(&self) -> Option<&Downtime> {
-        self.downtime.filter(|downtime| Some(downtime.span.to) == self.next.acquired_at)
-    }
+/// Returns `downtime` if `next` ends it by acquiring the lock.
+fn ended_by<'a>(downtime: Option<&'a Downtime>, next: &ClientAttempt) -> Option<&'a Downtime> {
+    downtime.filter(|downtime| Some(downtime.span.to) == next.acquired_at)
 }
 
 /// Returns the step in which a leader that has stepped down continues the same tenure, if it does.
@@ -243,8 +243,8 @@ pub(super) fn leads_again(run: &Run, holder: &Holder, downtime: Option<&Downtime
     let event = run.next_event(holder.tenure.event, |event| {
         next.includes(event) && matches!(event.kind, EventKind::Acquired { .. })
     })?;
-    let gap = downtime.map(|downtime| downtime.span).filter(|gap| Some(gap.to) == next.acquired_at);
-    let rival = Rival::LeadsAgain { leaderless: gap.map(|gap| gap.duration()) };
+    let gap = ended_by(downtime, next);
+    let rival = Rival::LeadsAgain { leaderless: gap.map(|gap| gap.span.duration()) };
     Some(Step { event, kind: StepKind::Rival(holder.client, rival) })
 }
 

@@ -1,7 +1,7 @@
 //! What the headline, each step and each note talk about, and the one rule against repeats.
 
 use locksim_model::activity::Blocker;
-use locksim_model::{ClientId, FaultKind, Property};
+use locksim_model::{ClientId, Property};
 use locksim_params::schema::{self, Key};
 
 use super::chain::Chain;
@@ -12,7 +12,7 @@ use super::step::{
     Disruption, Ending, ExpiryCause, LockEnd, NearMissReason, Protection, Rival, RivalAction,
     SkipCause, Step, StepKind, StopReason, Takeover, TakeoverDelay, WriterState,
 };
-use crate::assumption::Assumption;
+use crate::assumption::{Assumption, hides_server};
 use crate::diagnosis::Cause;
 
 /// Something that an explanation states at most once.
@@ -74,9 +74,7 @@ fn remove_stated(causes: &mut Vec<Cause>, stated: &[Topic]) {
         }
     }
     if stated.contains(&Topic::Assumption(Assumption::BareMajority)) {
-        causes.retain(|cause| {
-            !matches!(cause, Cause::Fault(fault) if fault.kind == FaultKind::Partition && fault.target.server().is_some())
-        });
+        causes.retain(|cause| !matches!(cause, Cause::Fault(fault) if hides_server(fault)));
     }
 }
 

@@ -3,7 +3,7 @@
 //! Text and diagram are made from the filtered run alone, so they cannot reveal the rest.
 
 use locksim_model::causes::Causes;
-use locksim_model::{ClientId, Duration, Event, EventKind, Outcome, StorageCheckKind, Time, Trace};
+use locksim_model::{ClientId, Duration, Event, EventKind, Outcome, Time, Trace};
 use locksim_params::{Params, Scenario};
 
 use super::{Run, StorageRead, events};
@@ -85,9 +85,7 @@ impl Run {
     /// invisible.
     fn visible_event(&self, kind: EventKind) -> Option<EventKind> {
         use EventKind::*;
-        let checked = |token: Option<_>| {
-            token.filter(|_| self.setup().check.kind() == StorageCheckKind::Fencing)
-        };
+        let checked = |token| self.setup().check.checked_token(token);
         Some(match kind {
             Acquired { token, .. } => {
                 Acquired { token: checked(token), value: None, until: Time::NEVER }

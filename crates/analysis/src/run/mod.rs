@@ -16,11 +16,10 @@ pub use failover::{Failover, FailoverEffect};
 pub use holders::{HolderActivity, StaleHolderReason};
 pub use locksim_model::Interval;
 use locksim_model::causes::SentWrite;
-use locksim_model::event::{LockEndReason, Token, Write};
+use locksim_model::event::{LockEndReason, Write};
 use locksim_model::property::Proof;
 use locksim_model::{
-    ClientId, Event, EventKind, FaultKind, Property, Setup, StorageCheckKind, Time, Trace,
-    WorkloadKind,
+    ClientId, Event, EventKind, FaultKind, Property, Setup, Time, Trace, WorkloadKind,
 };
 use locksim_params::{Params, PauseMeaning, Resolved};
 pub use progress::ScheduledJob;
@@ -259,9 +258,14 @@ impl Run {
             .map(|partition| partition.span)
     }
 
-    /// Returns a tenure's fencing token, or `None` if storage does not check fencing tokens.
-    pub fn checked_token(&self, tenure: &Tenure) -> Option<Token> {
-        tenure.token.filter(|_| self.setup().check.kind() == StorageCheckKind::Fencing)
+    /// Returns whether storage has accepted a write of `client`.
+    pub(crate) fn has_written(&self, client: ClientId) -> bool {
+        self.accepted_writes.iter().any(|accepted| accepted.write.client == client)
+    }
+
+    /// Iterates over the writes that storage has accepted from a client without the lock.
+    pub(crate) fn unlocked_writes(&self) -> impl Iterator<Item = &AcceptedWrite> {
+        self.accepted_writes.iter().filter(|accepted| !accepted.has_lock)
     }
 
     /// Returns all writes that reached storage, in order of arrival.
@@ -295,9 +299,8 @@ impl Run {
     /// only its slow writes, one write without the lock, the first rejected write, and the first
     /// and last lost updates are included.
     pub fn featured_arrivals(&self) -> Vec<WriteArrival> {
-        let unlocked = || self.accepted_writes.iter().filter(|accepted| !accepted.has_lock);
-        let stale =
-            unlocked().find(|accepted| !accepted.overwritten.is_empty()).or(unlocked().next());
+        let overwriting = self.unlocked_writes().find(|accepted| !accepted.overwritten.is_empty());
+        let stale = overwriting.or(self.unlocked_writes().next());
         let decisive = [
             stale.map(|stale| stale.write),
             self.first_violating_write().map(|first| first.write),

@@ -24,26 +24,28 @@ pub struct StorageRead {
 }
 
 impl Run {
+    /// Returns the clients whose data is in the given version of the file.
+    pub(crate) fn authors_of(&self, version: Version) -> &[ClientId] {
+        let count = self.accepted_writes.partition_point(|accepted| accepted.version <= version);
+        self.accepted_writes[..count].last().map_or(&[], |last| &last.authors)
+    }
+
     /// Returns the reads in the order in which their replies were received.
     pub(super) fn find_reads(&self) -> Vec<StorageRead> {
         let setup = self.setup();
-        let fences_reads = matches!(setup.check, StorageCheck::Fencing { on_reads: true, .. });
         let read = |&ServedRead { event, served_at }: &ServedRead| {
             let (client, event) = (self.attempt_of(event), &self.trace.events[event]);
             let EventKind::Read { version, .. } = event.kind else { return None };
-            let seen_writes =
-                self.accepted_writes.partition_point(|accepted| accepted.version <= version);
-            let last = self.accepted_writes[..seen_writes].last();
             Some(StorageRead {
                 client: client.id,
                 served_at,
                 received_at: event.at,
                 version: (setup.check == StorageCheck::Conditional).then_some(version),
-                authors: last.map(|last| last.authors.clone()).unwrap_or_default(),
+                authors: self.authors_of(version).to_vec(),
                 token: client
                     .tenure
                     .and_then(|index| self.tenures[index].token)
-                    .filter(|_| fences_reads),
+                    .filter(|_| setup.check.fences_reads()),
             })
         };
         self.trace.causes.reads.iter().filter_map(read).collect()

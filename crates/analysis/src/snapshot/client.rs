@@ -154,7 +154,7 @@ impl ClientState {
         match kind {
             EventKind::Acquired { token, value, .. } => {
                 (self.belief, self.result) = (Some(Belief::Holds), None);
-                let token = token.filter(|_| check == StorageCheckKind::Fencing);
+                let token = run.setup().check.checked_token(token);
                 let value = value.filter(|_| check == StorageCheckKind::LockValue);
                 self.stamp = token.map(Stamp::Token).or(value.map(Stamp::LockValue));
             }
@@ -188,14 +188,11 @@ impl ClientState {
     }
 
     fn edited_copy(&self, run: &Run, version: Version, event: usize) -> FileCopy {
-        let earlier = || run.accepted_writes.iter().filter(|accepted| accepted.event < event);
-        let read = earlier().find(|accepted| accepted.version == version);
-        let has_line = |line: &ClientId| {
-            *line == self.id || read.is_some_and(|read| read.authors.contains(line))
-        };
+        let mut earlier = run.accepted_writes.iter().filter(|accepted| accepted.event < event);
+        let has_line = |line: &ClientId| *line == self.id || run.authors_of(version).contains(line);
         FileCopy {
             lines: run.setup().client_ids().filter(has_line).collect(),
-            is_stale: earlier().any(|accepted| accepted.version > version),
+            is_stale: earlier.any(|accepted| accepted.version > version),
         }
     }
 

@@ -350,7 +350,7 @@ claims! {
     S::LockEnd(_, ServerClock) => [
         with(|params| params.clock = ClockAdjustment::Slew, keeps_lock_longer).hits(15),
     ],
-    S::LockEnd(_, KeyLost(key)) if key.is_clock_change() => [
+    S::LockEnd(_, KeyLost(key)) if key.fault.kind.is_clock_change() => [
         with(|params| params.clock = ClockAdjustment::Slew, keeps_lock_longer).hits(15),
     ],
     S::LockEnd(_, KeyLost(_)) => [with(no_faults, keeps_lock_longer)],

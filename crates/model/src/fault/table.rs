@@ -212,6 +212,11 @@ const fn clock_rules() -> FaultRules {
 }
 
 impl FaultKind {
+    /// Returns whether this kind of fault adjusts a clock.
+    pub fn is_clock_change(self) -> bool {
+        matches!(self, FaultKind::ClockJump | FaultKind::ClockRollback)
+    }
+
     /// Returns the rules for this kind of fault.
     pub const fn rules(self) -> FaultRules {
         use SearchTier::{Common, Liveness};

@@ -19,7 +19,7 @@ pub use client_rules::{
     CleanupPolicy, ClientRules, KeyClientRules, RenewalRetry, RequestErrorPolicy,
     SessionClientRules,
 };
-pub(crate) use options::{LockEvent, LockOptions, reply_timeout};
+pub(crate) use options::{LockEvent, LockOptions, reply_timeout, round_trip_timeout};
 pub use rules::{
     ConnectionPolicy, ConnectionRules, KeyRules, PollingPolicy, Protocol, RecordRules, ReleaseMode,
     RenewMode, SessionRules, SilenceTimeout, TimeoutOrigin,

@@ -43,13 +43,12 @@ pub struct LockOptions {
 
 /// Returns how long a client waits for a reply: [`REPLY_TIMEOUT`], or longer on a slow network.
 pub fn reply_timeout(max_latency: Duration) -> Duration {
-    timeout_covering_round_trip(REPLY_TIMEOUT, max_latency)
+    REPLY_TIMEOUT.max(round_trip_timeout(max_latency))
 }
 
-/// Returns `timeout`, or 2.5 times the one-way latency if that is longer, so that a round trip can
-/// complete.
-pub fn timeout_covering_round_trip(timeout: Duration, max_latency: Duration) -> Duration {
-    timeout.max(max_latency * 5 / 2)
+/// Returns the shortest timeout that lets a round trip complete: 2.5 times the one-way latency.
+pub fn round_trip_timeout(max_latency: Duration) -> Duration {
+    max_latency * 5 / 2
 }
 
 /// An event that the lock protocol reports to the application.

@@ -5,7 +5,7 @@ use locksim_analysis::snapshot::{
 };
 use locksim_model::activity::{Activity, Blocker};
 use locksim_model::event::{AbortReason, LockEndReason, MessageTopic};
-use locksim_model::{ClientId, Duration, FaultKind, Route, ServerId, Setup};
+use locksim_model::{ClientId, Duration, Route, ServerId, Setup};
 
 use super::Emphasis::{Alert, Quiet, Strong};
 use super::{Phrase, Sheet, describe_offset, format_short};
@@ -74,10 +74,10 @@ impl ConnectionState {
 
 impl ClientCard {
     pub(super) fn of(client: &ClientState, snapshot: &Snapshot, setup: &Setup) -> ClientCard {
-        let has_clocks = setup.faults.iter().any(|fault| {
-            matches!(fault.kind, FaultKind::ClockJump | FaultKind::ClockRollback)
-                && fault.target.client().is_some()
-        });
+        let has_clocks = setup
+            .faults
+            .iter()
+            .any(|fault| fault.kind.is_clock_change() && fault.target.client().is_some());
         ClientCard {
             condition: match (client.exit, client.activity) {
                 (Some(_), _) => Condition::Stopped,

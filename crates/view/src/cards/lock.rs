@@ -7,7 +7,7 @@ use locksim_analysis::snapshot::{
 };
 use locksim_model::event::LockEndReason;
 use locksim_model::service::LeaseClock;
-use locksim_model::{ClientId, Duration, ServerId, Setup, StorageCheckKind};
+use locksim_model::{ClientId, Duration, ServerId, Setup};
 
 use super::Emphasis::{Alert, Quiet};
 use super::{Phrase, describe_offset, format_tenths};
@@ -122,7 +122,7 @@ fn meter(service: &ServiceState, setup: &Setup) -> Meter {
             None => still(format!("Free: {}", describe_end(end)), "", 0),
         },
         LockState::Held { holder, token, lease } => {
-            let token = token.filter(|_| setup.check.kind() == StorageCheckKind::Fencing);
+            let token = setup.check.checked_token(token);
             let label = match token.map(|token| format!("token {token}")).or(keys(holder)) {
                 Some(detail) => format!("{holder} holds the lock, {detail}"),
                 None => format!("{holder} holds the lock"),

@@ -218,7 +218,8 @@ impl<'a> Holder<'a> {
         let span = self.tenure.span;
         self.faults.iter().find(|observed| {
             // A clock that was wrong before the grant matters only if clients compare clocks.
-            let is_old_clock = observed.is_clock_change() && observed.span.from < span.from;
+            let is_old_clock =
+                observed.fault.kind.is_clock_change() && observed.span.from < span.from;
             observed.overlaps(span.from, span.to.min(self.attempt.hold_ended_at))
                 && observed.topic != Some(MessageTopic::Release)
                 && (!is_old_clock || self.run.setup().profile().uses_client_clocks())
@@ -313,5 +314,5 @@ pub(super) fn affects(observed: &ObservedFault, client: ClientId, run: &Run) -> 
     observed.fault.target.client().is_none_or(|target| target == client)
         || observed.fault.kind == FaultKind::SplitBrain
             && profile.failover == FailoverMode::Promotion
-        || observed.is_clock_change() && profile.uses_client_clocks()
+        || observed.fault.kind.is_clock_change() && profile.uses_client_clocks()
 }

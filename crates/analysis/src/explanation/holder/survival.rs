@@ -204,12 +204,19 @@ impl Holder<'_> {
             || setup.slew.is_some() && !profile.is_timed_by_waiters();
         match self.run.trace.events[observed.event].kind {
             _ if setup.servers() > 1 && target.server().is_some() => Some(Protection::Majority),
-            _ if observed.is_clock_change() && profile.has_lease() && !profile.expires() => None,
-            _ if observed.is_clock_change() => Some(match (times_lease, is_server_clock) {
-                (true, _) if is_adjustable => Protection::SmallClockError,
-                (false, false) if profile.expires() => Protection::ServiceClock,
-                _ => Protection::OtherClock,
-            }),
+            _ if observed.fault.kind.is_clock_change()
+                && profile.has_lease()
+                && !profile.expires() =>
+            {
+                None
+            }
+            _ if observed.fault.kind.is_clock_change() => {
+                Some(match (times_lease, is_server_clock) {
+                    (true, _) if is_adjustable => Protection::SmallClockError,
+                    (false, false) if profile.expires() => Protection::ServiceClock,
+                    _ => Protection::OtherClock,
+                })
+            }
             EventKind::LeaderLost => Some(Protection::Consensus),
             EventKind::ReplicaPromoted { .. } if profile.has_lease() => {
                 Some(Protection::Replicated)

@@ -374,12 +374,11 @@ fn last_obstacle(run: &Run, client: ClientId) -> Option<Fault> {
 }
 
 fn retry_outcome(run: &Run, client: ClientId) -> RetryOutcome {
-    let has_written = run.accepted_writes.iter().any(|accepted| accepted.write.client == client);
     let aborted = run.first_attempt(client).aborted.map(|(_, reason)| reason);
     match run.attempts().filter(|attempt| attempt.id == client).count() {
         1 if aborted == Some(AbortReason::StorageTimeout) => RetryOutcome::InDoubt,
         1 => RetryOutcome::NotRetried,
-        _ if has_written => RetryOutcome::Succeeded,
+        _ if run.has_written(client) => RetryOutcome::Succeeded,
         attempts => RetryOutcome::Failed(attempts),
     }
 }

@@ -15,7 +15,7 @@ use crate::message::{Message, Reply, Request};
 use crate::node::{ClientId, LockValue, Node, Period, ServerId, Token};
 use crate::protocol::client_rules::{CleanupPolicy, RenewalRetry, RequestErrorPolicy};
 use crate::protocol::options::{
-    LockEvent, LockOptions, RenewalDeadline, reply_timeout, timeout_covering_round_trip,
+    LockEvent, LockOptions, RenewalDeadline, reply_timeout, round_trip_timeout,
 };
 use crate::protocol::rules::KeyRules;
 use crate::time::{Duration, Time};
@@ -443,10 +443,7 @@ impl KeyLock {
             .keys()
             .acquire_timeout
             .filter(|_| operation == Operation::Acquire);
-        timeout_covering_round_trip(
-            own.unwrap_or(self.rules.request_timeout),
-            self.options.max_latency,
-        )
+        own.unwrap_or(self.rules.request_timeout).max(round_trip_timeout(self.options.max_latency))
     }
 
     /// Returns the delay before the next attempt, including jitter.

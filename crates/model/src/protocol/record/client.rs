@@ -10,7 +10,7 @@ use crate::fact::{AbandonReason, Fact};
 use crate::message::{Message, Reply, Request};
 use crate::node::{ClientId, LockValue, Node, ServerId, Version};
 use crate::protocol::options::{
-    LockEvent, LockOptions, REPLY_TIMEOUT, RenewalDeadline, timeout_covering_round_trip,
+    LockEvent, LockOptions, REPLY_TIMEOUT, RenewalDeadline, round_trip_timeout,
 };
 use crate::protocol::rules::RecordRules;
 use crate::random::Backoff;
@@ -366,10 +366,9 @@ impl RecordLock {
 
     fn send(&mut self, request: Request, context: &mut Context) {
         self.await_reply(
-            timeout_covering_round_trip(
-                REPLY_TIMEOUT.min(self.options.renewal_interval),
-                self.options.max_latency,
-            ),
+            REPLY_TIMEOUT
+                .min(self.options.renewal_interval)
+                .max(round_trip_timeout(self.options.max_latency)),
             context,
         );
         let message = Message::Request { request, sent_at: context.now };

@@ -25,7 +25,7 @@ pub fn lock_delay(duration: Duration) -> LabelVariants {
 /// Labels the interval in which a client holds the lock and renews it `renewals` times.
 pub fn tenure(run: &Run, tenure: &Tenure, renewals: usize) -> LabelVariants {
     let client = tenure.client;
-    let token = run.checked_token(tenure).map(|token| format!("token {token}"));
+    let token = run.setup().check.checked_token(tenure.token).map(|token| format!("token {token}"));
     let parts = [Some(client.to_string()), token, lease_text(run, tenure)];
     let full = parts.into_iter().flatten().collect::<Vec<String>>().join(", ");
     let mut variants = Vec::new();
@@ -38,7 +38,7 @@ pub fn tenure(run: &Run, tenure: &Tenure, renewals: usize) -> LabelVariants {
         variants.extend([format!("{full}, renewed"), format!("{client}, renewed")]);
     }
     variants.push(if full == client.to_string() { format!("{client}’s lock") } else { full });
-    if let Some(token) = run.checked_token(tenure) {
+    if let Some(token) = run.setup().check.checked_token(tenure.token) {
         variants.extend([format!("{client}, token {token}"), format!("{client}, {token}")]);
     }
     if let Some(lease) = run.setup().profile().lease()
