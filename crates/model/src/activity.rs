@@ -38,8 +38,10 @@ pub enum Activity {
 /// and the waiter has yet to find out.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Blocker {
-    /// The waiter is paused, or talks to an old primary, or its connections to a majority of the servers
-    /// are partitioned, silent or held up by a delayed message.
+    /// The waiter's process is paused.
+    OwnPause,
+    /// The waiter talks to an old primary, or its connections to a majority of the servers are
+    /// partitioned, silent or held up by a delayed message.
     OwnFault,
     /// The service has an outage or an election, or too few of its servers are up.
     Outage,
@@ -63,11 +65,13 @@ impl Blocker {
     pub fn is_lock_ready(self) -> bool {
         matches!(self, Blocker::MessageInFlight | Blocker::HungRequest | Blocker::NextPoll)
     }
+
     /// Returns whether the service denies a request for this reason.
     pub fn denies_requests(self) -> bool {
         match self {
             Blocker::LockDelay | Blocker::Holder(_) | Blocker::SplitVote => true,
-            Blocker::OwnFault
+            Blocker::OwnPause
+            | Blocker::OwnFault
             | Blocker::Outage
             | Blocker::HungRequest
             | Blocker::NextPoll

@@ -337,6 +337,12 @@ impl Setup {
         (timeout < self.latency * 2).then_some(timeout)
     }
 
+    /// Returns whether real waiters race for a session's lock, although the model lines them up.
+    pub fn waiters_race(&self) -> bool {
+        matches!(self.profile().protocol, Protocol::Sessions(rules) if rules.waiters_race)
+            || self.client_rules.sessions().polls()
+    }
+
     /// Returns the maximum time from lease expiry until the next client acquires the lock,
     /// excluding message latency.
     pub fn handover_delay(&self) -> Duration {

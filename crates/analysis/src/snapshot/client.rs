@@ -14,7 +14,7 @@ use crate::Run;
 pub struct ClientState {
     /// The client.
     pub id: ClientId,
-    /// What it does. Unlike in the trace, a waiter can be paused too.
+    /// What it does.
     pub activity: Activity,
     /// For how long it has had that activity.
     pub activity_duration: Duration,
@@ -110,10 +110,9 @@ impl ClientState {
     ) -> ClientState {
         let current =
             run.trace.causes.activities[id.index()].iter().rfind(|own| own.span.from <= at);
-        let activity = current.map_or(Activity::Idle, |current| current.activity);
         let mut state = ClientState {
             id,
-            activity,
+            activity: current.map_or(Activity::Idle, |current| current.activity),
             activity_duration: current
                 .map_or(Duration::ZERO, |current| at.since(current.span.from)),
             exit: None,
@@ -128,19 +127,13 @@ impl ClientState {
             storage_message: None,
             clock: ClockOffset::default(),
         };
-        let mut is_paused = false;
         for (index, event) in past.iter().enumerate() {
             if event.client() == Some(id) {
-                is_paused = matches!(event.kind, EventKind::Paused { .. })
-                    || is_paused && event.kind != EventKind::Resumed;
                 state.apply_own(run, index);
                 state.apply_fault(event, at);
             } else {
                 state.apply_remote(run, index);
             }
-        }
-        if is_paused && matches!(activity, Activity::Waiting(_)) {
-            state.activity = Activity::Paused;
         }
         if state.belief == Some(Belief::Holds) && holder != Some(id) {
             state.belief = Some(Belief::WronglyHolds);

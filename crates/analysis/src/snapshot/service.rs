@@ -2,7 +2,6 @@
 
 use locksim_model::event::{LockEndReason, Node, Token};
 use locksim_model::fault::ClockDirection;
-use locksim_model::protocol::Protocol;
 use locksim_model::{ClientId, Duration, Event, EventKind, ServerId, Time};
 
 use super::ClockOffset;
@@ -110,7 +109,7 @@ impl ServiceState {
                 state.replicated_holder = state.lock.holder();
             }
         }
-        let is_suspended = matches!(profile.protocol, Protocol::Sessions(_))
+        let is_suspended = profile.suspends_leases()
             && (state.has_outage || state.failover == Some(FailoverPhase::Electing));
         if let LockState::Held { holder, lease, .. } = &mut state.lock {
             *lease = match deadline(run, *holder, &state.servers, at) {

@@ -71,6 +71,11 @@ impl SessionClientRules {
         release_timeout: None,
         reacquires_free_lock: false,
     };
+
+    /// Returns whether a waiter polls for the lock, instead of taking it as soon as it is notified.
+    pub(crate) fn polls(&self) -> bool {
+        !self.takeover_delay.is_zero()
+    }
 }
 
 /// The behavior of a client library that holds its lock as a key with a TTL.

@@ -44,6 +44,8 @@ pub struct SessionRules {
     /// the client receives its token when it joins the queue, and must later confirm that it has
     /// reached the head.
     pub token_comes_with_grant: bool,
+    /// Whether real waiters watch the lock and race for it, instead of joining a queue.
+    pub waiters_race: bool,
     /// Whether a waiter keeps watching its predecessor after its own session has expired.
     pub watch_outlives_session: bool,
     /// Whether a waiter whose predecessor is gone verifies that its own queue entry still exists.

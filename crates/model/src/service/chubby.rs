@@ -61,6 +61,7 @@ impl Chubby {
                 grace_period: Duration::ZERO,
                 holder_watches: false,
                 token_comes_with_grant: true,
+                waiters_race: false,
                 watch_outlives_session: false,
                 rechecks_ownership: true,
                 on_leader_loss: ConnectionPolicy::KeepOpen,

@@ -56,6 +56,7 @@ impl Consul {
                 grace_period: granted_lease,
                 holder_watches: true,
                 token_comes_with_grant: true,
+                waiters_race: true,
                 watch_outlives_session: false,
                 rechecks_ownership: true,
                 on_leader_loss: ConnectionPolicy::KeepOpen,

@@ -65,6 +65,7 @@ impl Etcd {
                 grace_period: Duration::ZERO,
                 holder_watches: false,
                 token_comes_with_grant: false,
+                waiters_race: false,
                 watch_outlives_session: true,
                 rechecks_ownership: self.recheck,
                 on_leader_loss: ConnectionPolicy::KeepOpen,

@@ -132,6 +132,11 @@ impl ServiceProfile {
         matches!(self.protocol, Protocol::Record(_))
     }
 
+    /// Returns whether leases stop running during an outage or an election, and restart afterward.
+    pub fn suspends_leases(&self) -> bool {
+        matches!(self.protocol, Protocol::Sessions(_))
+    }
+
     /// Returns whether the service keeps a session for a fixed time after its lease has expired.
     pub fn has_grace_period(&self) -> bool {
         matches!(self.protocol, Protocol::Sessions(rules) if !rules.grace_period.is_zero())

@@ -69,6 +69,7 @@ impl ZooKeeper {
                 grace_period: Duration::ZERO,
                 holder_watches: false,
                 token_comes_with_grant: false,
+                waiters_race: false,
                 watch_outlives_session: false,
                 rechecks_ownership: true,
                 on_leader_loss: ConnectionPolicy::Close { max_backoff: MAX_RECONNECT_BACKOFF },

@@ -47,7 +47,7 @@ impl World {
         let client = &self.clients[waiter.index()];
 
         if client.is_paused() {
-            (Blocker::OwnFault, Some(Effect::Pause(waiter)))
+            (Blocker::OwnPause, Some(Effect::Pause(waiter)))
         } else if !is_majority(servers().filter(|&server| obstacle(server).is_none()).count()) {
             (Blocker::OwnFault, servers().find_map(obstacle))
         } else if self.service.is_on_old_primary(waiter) {

@@ -33,7 +33,7 @@ fn each_instant_has_one_activity_and_each_instant_of_a_wait_one_blocker() {
                 end = own.span.to;
                 let needs_fault = matches!(
                     own.activity,
-                    Activity::Waiting(Blocker::OwnFault | Blocker::Outage)
+                    Activity::Waiting(Blocker::OwnPause | Blocker::OwnFault | Blocker::Outage)
                         | Activity::Paused
                         | Activity::Hung
                         | Activity::Leaking
@@ -78,7 +78,8 @@ fn blocking_holder_owns_the_lock_throughout_its_span() {
 /// instead so that it does not.
 fn counterfactual(blocker: Blocker) -> [&'static str; 3] {
     match blocker {
-        Blocker::OwnFault => ["scenario=custom", "&faults=pause:B:0.3:3", ""],
+        Blocker::OwnPause => ["scenario=custom", "&faults=pause:B:0.3:3", ""],
+        Blocker::OwnFault => ["scenario=custom", "&faults=partition:B-service:0.3:3", ""],
         Blocker::Outage => ["service=redis&scenario=custom", "&faults=refuse:service:0.3:3", ""],
         Blocker::LockDelay => ["service=chubby&scenario=crash", "&lock-delay=10", ""],
         Blocker::Holder(_) => ["scenario=normal&starts=0,1", "&work=3", ""],
@@ -100,9 +101,17 @@ fn counterfactual(blocker: Blocker) -> [&'static str; 3] {
 #[test]
 fn wait_is_shorter_without_its_blocker() {
     use Blocker::*;
-    for blocker in
-        [OwnFault, Outage, LockDelay, Holder(A), SplitVote, HungRequest, NextPoll, MessageInFlight]
-    {
+    for blocker in [
+        OwnPause,
+        OwnFault,
+        Outage,
+        LockDelay,
+        Holder(A),
+        SplitVote,
+        HungRequest,
+        NextPoll,
+        MessageInFlight,
+    ] {
         let [base, with, without] = counterfactual(blocker);
         let [with, without] = [with, without].map(|rest| run_query(&[base, rest].concat()));
         let extra = time_blocked(&with, blocker).saturating_sub(time_blocked(&without, blocker));
@@ -120,7 +129,7 @@ fn first_obstacle_on_the_way_to_the_lock_takes_precedence() {
     let blockers: Vec<Blocker> = waits(&trace, B).map(|(blocker, _)| blocker).collect();
     assert_eq!(
         blockers,
-        [Holder(A), Outage, OwnFault, Outage, Holder(A), LockDelay, MessageInFlight]
+        [Holder(A), Outage, OwnPause, Outage, Holder(A), LockDelay, MessageInFlight]
     );
 }
 

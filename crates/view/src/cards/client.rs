@@ -81,7 +81,10 @@ impl ClientCard {
         ClientCard {
             condition: match (client.exit, client.activity) {
                 (Some(_), _) => Condition::Stopped,
-                (None, Activity::Paused | Activity::Hung) => Condition::Stalled,
+                (
+                    None,
+                    Activity::Paused | Activity::Hung | Activity::Waiting(Blocker::OwnPause),
+                ) => Condition::Stalled,
                 (None, _) => Condition::Running,
             },
             belief: client.belief,
@@ -161,6 +164,7 @@ fn wait(waiter: ClientId, blocker: Blocker) -> Phrase {
     match blocker {
         Blocker::Holder(holder) if holder == waiter => Quiet.of("is blocked by itself"),
         Blocker::Holder(holder) => Quiet.of(format!("waits for {holder}")),
+        Blocker::OwnPause => Strong.of("paused"),
         Blocker::OwnFault | Blocker::LockDelay => Quiet.of("waits for the lock"),
         Blocker::Outage => Quiet.of("cannot get through"),
         Blocker::SplitVote => Quiet.of("lacks a majority"),

@@ -7,7 +7,7 @@ use locksim_analysis::Run;
 use locksim_analysis::snapshot::Snapshot;
 use locksim_model::{ClientId, Time};
 use locksim_test_support::{mixed_setups, query_string, resolve_query, sample, sweep};
-use locksim_view::cards::{Cards, Emphasis, Flights, Phrase, Sheet, has_cards};
+use locksim_view::cards::{Cards, Condition, Emphasis, Flights, Phrase, Sheet, has_cards};
 use locksim_view::diagram::{
     ColorRole, DrawOptions, Layout, Playhead, Scene, Shape, Story, axis, draw, palette::Shade,
     text_width,
@@ -235,4 +235,11 @@ fn copy_travels_up_with_a_read_and_down_with_a_write() {
 fn delayed_write_waits_on_its_way_and_rejected_write_bounces() {
     let expected = ["A up", "A down", "B up", "B down", "A down", "A up"];
     assert_eq!(movements("scenario=delay&storage=fencing"), expected);
+}
+
+#[test]
+fn waiter_is_shown_as_paused_during_its_pause() {
+    let run = Run::of(&resolve_query("scenario=custom&faults=pause:B:0.3:3"));
+    let waiter = &cards_at(&run, Time::from_micros(1_000_000)).clients[1];
+    assert_eq!((waiter.condition, waiter.status.text.as_str()), (Condition::Stalled, "paused"));
 }

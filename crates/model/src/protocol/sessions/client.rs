@@ -163,10 +163,9 @@ impl SessionLock {
                 .map_or(*message == Message::PredecessorGone, |sent_at| now < sent_at + timeout)
     }
 
-    /// Returns whether a waiter expects a reply to its latest request for the lock. A library with a
-    /// takeover delay polls instead of confirming at once.
+    /// Returns whether a waiter expects a reply to its latest request for the lock.
     pub fn has_open_request(&self) -> bool {
-        let polls = !self.options.client_rules.sessions().takeover_delay.is_zero();
+        let polls = self.options.client_rules.sessions().polls();
         self.reconnect_at.is_none()
             && (self.state == SessionState::Acquiring
                 || self.state == SessionState::Confirming && !polls)

@@ -11,12 +11,12 @@ use locksim_model::{ClientId, StorageCheckKind};
 use super::{Narrator, repeat_count_suffix, token_suffix};
 use crate::text::names::{actor_name, format_instant, join_with_and};
 use crate::text::phrases::{format_duration, next_token_suffix, spell_number};
-use crate::text::services::{ReleaseText, has_queue, release_text};
+use crate::text::services::{ReleaseText, release_text};
 
 impl Narrator<'_> {
     pub(super) fn log_tenure(&self, client: ClientId, annotation: &TenureAnnotation) -> String {
         let service = self.service_text.name;
-        let has_queue = has_queue(self.setup);
+        let has_queue = !self.setup.waiters_race();
         let names = |servers: &[Node]| {
             join_with_and(
                 &servers.iter().map(|it| actor_name(*it, self.setup)).collect::<Vec<String>>(),

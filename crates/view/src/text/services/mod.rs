@@ -74,13 +74,6 @@ fn lease_expires(lease: Duration) -> String {
     format!("the {} lease expires", format_exact(lease))
 }
 
-/// Returns whether waiters join a queue. Those of Consul and Patroni watch the key and race for it, and
-/// only the model lines them up.
-pub fn has_queue(setup: &Setup) -> bool {
-    setup.service.kind() != ServiceKind::Consul
-        && setup.client_rules.sessions().takeover_delay.is_zero()
-}
-
 /// Says by which clock a lease expires, as in "Redis expires keys by its wall clock".
 pub fn clock_clause(setup: &Setup) -> &'static str {
     if setup.profile().uses_client_clocks() {
