@@ -28,11 +28,10 @@ pub fn StateView() -> impl IntoView {
 #[component]
 fn Board() -> impl IntoView {
     let (run, timeline) = (use_run(), use_timeline());
-    let now = Memo::new(move |_| timeline.now());
-    let pending = Memo::new(move |_| timeline.frame().playhead.as_ref()?.pending_event);
+    let now = Memo::new(move |_| Some(timeline.frame().playhead.as_ref()?.now));
     let cards = Memo::new(move |_| {
         let run = &run.scene().run;
-        Cards::of(run, &Snapshot::before(run, now.get().unwrap_or(Time::NEVER), pending.get()))
+        Cards::of(run, &Snapshot::of(run, now.get().unwrap_or(Time::NEVER.into())))
     });
     let count = Memo::new(move |_| cards.read().clients.len());
     let client = move |id: ClientId| {

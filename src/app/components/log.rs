@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use leptos::prelude::*;
+use locksim_analysis::snapshot::Moment;
 use locksim_model::Time;
 use locksim_view::diagram::Scene;
 use locksim_view::text::{
@@ -73,7 +74,7 @@ fn Entries(
     let is_quiz = move || mode.get().is_quiz();
     let entry = move |LogLine { number, at, text, event_index, .. }| {
         let seek = move |_| {
-            playback.seek_event(at, event_index);
+            playback.seek(Moment::after(at, event_index));
             browser::scroll_into_view(".diagram");
         };
         let class = move || match current.get() {

@@ -1,6 +1,7 @@
 //! The steps of the explanation, each of which belongs to a marker in the diagram.
 
 use leptos::prelude::*;
+use locksim_analysis::snapshot::Moment;
 use locksim_model::Time;
 use locksim_view::text::{Verdict, VerdictStep};
 
@@ -42,7 +43,7 @@ fn Step(
             <button
                 data-id=format!("step-{number}")
                 tabindex="0"
-                on:click=move |_| playback.seek_event(untrack(at), Some(event))
+                on:click=move |_| playback.seek(Moment::after(untrack(at), Some(event)))
                 on:pointerenter=move |_| highlight()
                 on:pointerleave=move |_| unhighlight()
                 on:focus=move |_| highlight()

@@ -117,7 +117,7 @@ impl Navigator {
     fn seek_to_query(self) {
         let at = self.url.query_untracked().view.time;
         if !at.is_zero() {
-            self.playback.seek(Time::ZERO + at);
+            self.playback.seek((Time::ZERO + at).into());
         } else if untrack(|| self.url.is_presenting()) {
             self.run.when_ready(move || self.player.seek(0.0));
         }

@@ -2,7 +2,7 @@
 //! unanswered quiz question.
 
 use leptos::prelude::*;
-use locksim_model::Time;
+use locksim_analysis::snapshot::Moment;
 use locksim_view::diagram::{Placement, Story};
 
 use crate::app::browser;
@@ -93,18 +93,12 @@ impl Playback {
         })
     }
 
-    /// Seeks to a simulation time and pauses. Does nothing while a quiz question is unanswered.
-    pub fn seek(self, at: Time) {
-        self.seek_event(at, None);
-    }
-
-    /// Seeks like [`Playback::seek`], and within that instant to the event with the given index.
-    pub fn seek_event(self, at: Time, event: Option<usize>) {
+    /// Seeks to a moment and pauses. Does nothing while a quiz question is unanswered.
+    pub fn seek(self, moment: Moment) {
         self.when_ready(move || {
             if untrack(|| self.quiz.open_question()).is_none() {
                 let axis = self.timeline.axis_untracked();
-                self.player
-                    .seek(self.run.scene_untracked().story().ms_to_reach_event(at, event, &axis));
+                self.player.seek(self.run.scene_untracked().story().ms_to_reach(moment, &axis));
             }
         });
     }

@@ -79,7 +79,7 @@ impl Commands {
             "step" => self.playback.step(if progress.elapsed.is_some() { 1 } else { isize::MIN }),
             "seek" => {
                 if let Ok(microseconds) = argument.parse() {
-                    self.playback.seek(Time::from_micros(microseconds));
+                    self.playback.seek(Time::from_micros(microseconds).into());
                 }
             }
             _ => {}

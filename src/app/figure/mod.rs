@@ -122,7 +122,7 @@ fn SimulatorLink() -> impl IntoView {
         if let (Some(_), Some(playhead)) = (player.progress().elapsed, &timeline.frame().playhead)
             && !playhead.is_live
         {
-            query.view.time = playhead.now.since(Time::ZERO);
+            query.view.time = playhead.now.at.since(Time::ZERO);
         }
         [SIMULATOR_URL, &query.print()].concat()
     };

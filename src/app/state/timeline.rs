@@ -130,7 +130,7 @@ impl TimelineState {
 
     /// Returns the time of the playhead, or `None` if the whole run is displayed.
     pub fn now(self) -> Option<Time> {
-        self.frame().playhead.as_ref().map(|playhead| playhead.now)
+        self.frame().playhead.as_ref().map(|playhead| playhead.now.at)
     }
 
     /// Returns whether the frame is that of a live pause, which stays while the next run is simulated.

@@ -27,17 +27,35 @@ pub struct Snapshot {
     pub storage: StorageState,
 }
 
-impl Snapshot {
-    /// Returns the state after all events up to and including `at`. Any time after the end of the
-    /// run gives its final state.
-    pub fn of(run: &Run, at: Time) -> Snapshot {
-        Snapshot::before(run, at, None)
-    }
+/// A point in a run. Unlike a time, it tells apart the events of one instant.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Moment {
+    /// The simulation time.
+    pub at: Time,
+    /// The index of the first event that is yet to happen, or `None` if the whole instant has passed.
+    pub pending_event: Option<usize>,
+}
 
-    /// Returns the state at `at` like [`Snapshot::of`], but stops before the event at the index
-    /// `pending`, if the service does several things at that instant. A client's activity is known
-    /// only by time, so an instant in which a client or storage goes on is not divided.
-    pub fn before(run: &Run, at: Time, pending: Option<usize>) -> Snapshot {
+impl Moment {
+    /// Returns the moment after the event with the given index, or else after the instant `at`.
+    pub fn after(at: Time, event: Option<usize>) -> Moment {
+        Moment { at, pending_event: event.map(|event| event + 1) }
+    }
+}
+
+impl From<Time> for Moment {
+    fn from(at: Time) -> Moment {
+        Moment::after(at, None)
+    }
+}
+
+impl Snapshot {
+    /// Returns the state at a moment. Any time after the end of the run gives its final state.
+    ///
+    /// A client's activity is known only by time, so an instant is divided at its pending event only
+    /// if no client or storage goes on after that.
+    pub fn of(run: &Run, moment: impl Into<Moment>) -> Snapshot {
+        let Moment { at, pending_event } = moment.into();
         let at = at.min(run.trace.end);
         let past = &run.trace.events[..run.trace.events.partition_point(|event| event.at <= at)];
         let can_wait = |event: &Event| {
@@ -45,7 +63,7 @@ impl Snapshot {
                 && (matches!(event.actor, Node::Server(_))
                     || matches!(event.kind, EventKind::Partitioned { .. }))
         };
-        let past = match pending.and_then(|index| past.split_at_checked(index)) {
+        let past = match pending_event.and_then(|index| past.split_at_checked(index)) {
             Some((earlier, rest)) if rest.iter().all(can_wait) => earlier,
             Some(_) | None => past,
         };

@@ -5,6 +5,7 @@
 //! since its timing depends on how the run ends.
 
 use locksim_analysis::Run;
+use locksim_analysis::snapshot::Moment;
 use locksim_analysis::sort::CompactSort as _;
 use locksim_model::engine::StepBudget;
 use locksim_model::{ClientId, Duration, EventKind, Time, Trace};
@@ -166,7 +167,7 @@ impl LivePause {
         let playhead = Playhead::new(self.time_at(elapsed_ms), caption.unwrap_or_default());
         let pending_event =
             self.cues.get(self.reached(elapsed_ms).len()).and_then(|next| next.event);
-        Playhead { is_live: true, pending_event, ..playhead }
+        Playhead { is_live: true, now: Moment { pending_event, ..playhead.now }, ..playhead }
     }
 
     /// Returns the playback time of the latest event up to `elapsed_ms`, for reduced motion.

@@ -98,7 +98,7 @@ mod tests {
             (
                 choices.len(),
                 answer_label(correct_answer, QuizSubject::Stored),
-                seconds(playhead.now) > 8.0,
+                seconds(playhead.now.at) > 8.0,
             )
         };
         assert_eq!(summarize("quiz=stored"), (4, "A’s data".into(), true));
@@ -160,10 +160,10 @@ mod tests {
         } = parse_question("quiz=holder");
         assert_eq!(choices.len(), 3);
         assert_eq!(correct_answer, Answer::Nobody);
-        assert!(seconds(playhead.now) > 8.0);
+        assert!(seconds(playhead.now.at) > 8.0);
         assert_eq!(redacted_run.tenures.len(), 1);
         let at = parse_question("quiz=holder~5.8");
         assert_eq!(at.puzzle.correct_answer.keyword(QuizSubject::Holder), "B");
-        assert_eq!(seconds(at.playhead.now), 5.8);
+        assert_eq!(seconds(at.playhead.now.at), 5.8);
     }
 }

@@ -174,12 +174,8 @@ fn cards_at_each_keyframe_match_their_snapshot() -> std::fmt::Result {
     ] {
         let run = Run::of(&resolve_query(query));
         writeln!(text, "{query}")?;
-        for Playhead { caption, now, pending_event, .. } in keyframes(&run).into_iter().skip(1) {
-            write!(
-                text,
-                "  {caption}\n{}",
-                describe(&Cards::of(&run, &Snapshot::before(&run, now, pending_event)))
-            )?;
+        for Playhead { caption, now, .. } in keyframes(&run).into_iter().skip(1) {
+            write!(text, "  {caption}\n{}", describe(&Cards::of(&run, &Snapshot::of(&run, now))))?;
         }
         writeln!(text, "  At the end\n{}", describe(&cards_at(&run, Time::NEVER)))?;
     }

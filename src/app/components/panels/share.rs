@@ -142,7 +142,7 @@ fn ImportRun(status: RwSignal<String>) -> impl IntoView {
                 let view = ViewOptions { embed: false, theme, ..saved.view };
                 navigator.navigate(Change::Step, Query { view, ..*saved });
                 if !at.is_zero() {
-                    playback.seek(Time::ZERO + at);
+                    playback.seek((Time::ZERO + at).into());
                 }
                 "Loaded the saved run.".into()
             }

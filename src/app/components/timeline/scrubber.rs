@@ -10,7 +10,7 @@ use crate::app::context::{use_playback, use_timeline};
 #[component]
 pub fn Scrubber() -> impl IntoView {
     let (timeline, playback) = (use_timeline(), use_playback());
-    let seek = move |x: f64| playback.seek(timeline.axis_untracked().time(x));
+    let seek = move |x: f64| playback.seek(timeline.axis_untracked().time(x).into());
     let position = move || timeline.now().map_or(0.0, |now| timeline.frame().diagram.axis.x(now));
     view! {
         <input

@@ -7,6 +7,7 @@ mod timing;
 
 pub(super) use keyframes::select_keyframes;
 use locksim_analysis::Run;
+use locksim_analysis::snapshot::Moment;
 use locksim_model::{ClientId, Time};
 use locksim_params::QuizSubject;
 
@@ -105,11 +106,8 @@ pub struct InFlightMessage {
 /// The state of the animation at one playback position.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Playhead {
-    /// The simulation time.
-    pub now: Time,
-    /// The index of the event that the captions have yet to reach, while they rest on a keyframe.
-    /// It tells apart keyframes that share an instant.
-    pub pending_event: Option<usize>,
+    /// How far the run has come. An event is pending while the captions rest on a keyframe.
+    pub now: Moment,
     /// The index of the current keyframe.
     pub keyframe: usize,
     /// The current caption.
@@ -132,8 +130,7 @@ impl Playhead {
     /// Creates a playhead that rests at `now`, without a message or an effect.
     pub(super) fn new(now: Time, caption: String) -> Playhead {
         Playhead {
-            now,
-            pending_event: None,
+            now: now.into(),
             keyframe: 0,
             caption,
             is_intro: false,
@@ -178,11 +175,7 @@ impl Story {
     /// The playhead's position is interpolated in pixels rather than in simulation time, so that it
     /// does not slow down at an axis break.
     pub fn playhead_at(&self, elapsed_ms: f64, axis: &TimeAxis) -> Playhead {
-        let index = self
-            .keyframes
-            .iter()
-            .rposition(|keyframe| keyframe.start_ms <= elapsed_ms)
-            .unwrap_or(0);
+        let index = self.keyframe_at(elapsed_ms);
         let keyframe = &self.keyframes[index];
         let offset_ms = elapsed_ms - keyframe.start_ms;
         let between = |from: Time, to: Time, progress: f64| {
@@ -233,13 +226,10 @@ impl Story {
         let impact_progress =
             if keyframe.is_loss_or_rejection() { (offset_ms / IMPACT_MS).min(1.0) } else { 1.0 };
         let next_event = self.keyframes.get(index + 1).and_then(|next| next.event);
-        Playhead {
-            pending_event: keyframe
-                .pending_event
-                .or(next_event.filter(|_| next_event > keyframe.event)),
-            impact_progress,
-            ..at(between(keyframe.to.max(keyframe.advance_from), axis.end(), outro_progress))
-        }
+        let pending_event =
+            keyframe.pending_event.or(next_event.filter(|_| next_event > keyframe.event));
+        let time = between(keyframe.to.max(keyframe.advance_from), axis.end(), outro_progress);
+        Playhead { now: Moment { at: time, pending_event }, impact_progress, ..at(time) }
     }
 
     /// Returns the playback time at which keyframe `index` is fully shown, in milliseconds.
@@ -284,17 +274,12 @@ impl Story {
         expiry.map_or_else(|| self.first_fault_ms(), |keyframe| keyframe.start_ms)
     }
 
-    /// Returns the playback time at which the animation reaches simulation time `at`, in
-    /// milliseconds.
-    pub fn ms_to_reach(&self, at: Time, axis: &TimeAxis) -> f64 {
-        self.ms_to_reach_event(at, None, axis)
-    }
-
-    /// Returns the playback time at which the animation reaches `at`, and within that instant the
-    /// event with the given index, if any.
-    pub fn ms_to_reach_event(&self, at: Time, event: Option<usize>, axis: &TimeAxis) -> f64 {
-        let is_early = |Playhead { now, pending_event, .. }| {
-            now < at || now == at && pending_event.is_some() && pending_event <= event
+    /// Returns the playback time at which the animation reaches a moment, in milliseconds.
+    pub fn ms_to_reach(&self, moment: impl Into<Moment>, axis: &TimeAxis) -> f64 {
+        let Moment { at, pending_event } = moment.into();
+        let is_early = |Playhead { now, .. }| {
+            now.at < at
+                || now.at == at && now.pending_event.is_some() && now.pending_event < pending_event
         };
         let mut elapsed_ms = 0.0;
         while elapsed_ms < self.duration_ms - 20.0 && is_early(self.playhead_at(elapsed_ms, axis)) {

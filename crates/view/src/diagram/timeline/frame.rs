@@ -27,7 +27,7 @@ pub struct Frame<'a> {
 impl<'a> Frame<'a> {
     /// Returns the playhead time, or `None` if the whole run is shown.
     pub fn now(&self) -> Option<Time> {
-        self.options.playhead.map(|playhead| playhead.now)
+        self.options.playhead.map(|playhead| playhead.now.at)
     }
 
     /// Returns whether playback has reached `at`. This is always true if the whole run is shown.
@@ -38,7 +38,7 @@ impl<'a> Frame<'a> {
     /// Returns whether the diagram may rely on what happens at `at`. In a live pause, only the past
     /// is decided.
     pub fn is_decided(&self, at: Time) -> bool {
-        self.options.playhead.is_none_or(|playhead| !playhead.is_live || at <= playhead.now)
+        self.options.playhead.is_none_or(|playhead| !playhead.is_live || at <= playhead.now.at)
     }
 
     /// Returns whether what happens at `at` may take up room before it is shown. In a live pause,

@@ -58,7 +58,7 @@ fn check_layout(run: &Run, story: &Story, verdict: &Verdict) -> Result<(), Strin
         let playheads = [None, Some(&playheads[0]), Some(&playheads[1])];
         for playhead in playheads {
             let diagram = diagram::draw(run, &DrawOptions { playhead, ..options.clone() });
-            let now = playhead.map(|it| it.now);
+            let now = playhead.map(|playhead| playhead.now.at);
             let defect = find_layout_defect(&diagram, now.is_none())
                 .or_else(|| find_marker_defect(run, options.steps, &diagram, now))
                 .or_else(|| find_row_defect(run, &diagram, now))
