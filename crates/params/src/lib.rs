@@ -141,14 +141,13 @@ impl ViewOptions {
         self.client_view && self.quiz.is_none() && self.exercise == 0
     }
 
-    /// Returns these options without the quiz and the embedding options, for use on the full page.
+    /// Returns these options without the embedding options, for use on the full page.
     pub fn for_full_page(self) -> ViewOptions {
         ViewOptions {
             embed: false,
             explanation: true,
             state: false,
             controls: Controls::default(),
-            quiz: None,
             ..self
         }
     }

@@ -5,7 +5,7 @@ pub mod commands;
 use leptos::prelude::*;
 use locksim_analysis::quiz::QuizQuestion;
 use locksim_model::Time;
-use locksim_params::{Keyword, Query, ViewOptions};
+use locksim_params::{Keyword, Query};
 use locksim_view::diagram::Placement;
 use locksim_view::embed::{has_full_sentence, inline_settings};
 use serde_json::json;
@@ -118,7 +118,7 @@ fn SimulatorLink() -> impl IntoView {
     let (url, player, timeline) = (use_url(), use_player(), use_timeline());
     let href = move || {
         let mut query = *url.query();
-        query.view = ViewOptions { quiz: query.view.quiz, ..query.view.for_full_page() };
+        query.view = query.view.for_full_page();
         if let (Some(_), Some(playhead)) = (player.progress().elapsed, &timeline.frame().playhead)
             && !playhead.is_live
         {

@@ -5,7 +5,7 @@ mod controller;
 
 use controller::Lesson;
 use leptos::prelude::*;
-use locksim_params::{Query, ViewOptions, schema};
+use locksim_params::{Query, schema};
 use locksim_view::course::{
     Activity, Control, Example, LessonPosition, NUMBERED_CHAPTERS, Protection, TAKEAWAYS,
 };
@@ -164,8 +164,7 @@ fn StepNavigation(
     let is_finished = move || is_finished.get();
     let simulator_url = move || {
         let query = *url.query();
-        let view = ViewOptions { quiz: query.view.quiz, ..query.view.for_full_page() };
-        ["./?", &Query { view, ..query }.print()].concat()
+        ["./?", &Query { view: query.view.for_full_page(), ..query }.print()].concat()
     };
     let is_last = move || lesson.position().next().is_none();
     let go = move |neighbor: fn(LessonPosition) -> Option<LessonPosition>| {

@@ -11,7 +11,7 @@ use super::Emphasis::{Alert, Quiet, Strong};
 use super::{Phrase, Sheet, describe_offset, format_short};
 
 /// The card of a client. With three clients, `headline` and `status` have two lines each.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ClientCard {
     /// Whether its process runs.
     pub condition: Condition,
@@ -32,10 +32,9 @@ pub struct ClientCard {
 }
 
 /// Whether a client's process runs.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Condition {
     /// It runs, or has finished.
-    #[default]
     Running,
     /// It is paused, or its work hangs.
     Stalled,

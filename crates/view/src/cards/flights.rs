@@ -11,10 +11,7 @@ use locksim_model::causes::SentWrite;
 use locksim_model::{ClientId, Time};
 
 use super::{Sheet, client};
-use crate::diagram::ease;
-
-/// The duration of a flight that the story does not time, in milliseconds.
-const FLIGHT_MS: f64 = 550.0;
+use crate::diagram::{FLIGHT_MS, ease};
 
 /// The shortest flight that is more than a flicker, in milliseconds.
 const MIN_FLIGHT_MS: f64 = 100.0;

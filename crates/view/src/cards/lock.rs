@@ -17,7 +17,7 @@ use crate::text::{labels, server_name, service_name, service_text};
 const MAX_NAMED_TILES: u8 = 5;
 
 /// The card of the lock service.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, PartialEq, Eq, Debug)]
 pub struct LockCard {
     /// The name of the service, and what is wrong with it.
     pub service: Phrase,
@@ -28,7 +28,7 @@ pub struct LockCard {
 }
 
 /// The bar that drains with a lease or a lock-delay.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Meter {
     /// The client whose color it has.
     pub holder: Option<ClientId>,

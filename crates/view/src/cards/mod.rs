@@ -29,7 +29,7 @@ pub fn has_cards(setup: &Setup) -> bool {
 }
 
 /// The content of all cards at one instant.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Cards {
     /// The card of the lock service.
     pub lock: LockCard,

@@ -9,7 +9,7 @@ use super::Emphasis::{Quiet, Safe, Strong};
 use super::{Phrase, Sheet};
 
 /// The card of storage.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, PartialEq, Eq, Debug)]
 pub struct StorageCard {
     /// The highest token or the version, if storage remembers one.
     pub memory: Option<Phrase>,

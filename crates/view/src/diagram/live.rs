@@ -12,7 +12,7 @@ use locksim_model::{ClientId, Duration, EventKind, Time, Trace};
 use locksim_params::{PauseMeaning, Resolved, ranges};
 
 use super::pending::QUICK_SCENE_MAX_STEPS;
-use super::story::{KeyframeKind, Playhead, select_keyframes};
+use super::story::{FLIGHT_MS, KeyframeKind, Playhead, select_keyframes};
 use crate::text::live::{self, StopReason};
 
 /// The precision of the pause that a press sets.
@@ -29,9 +29,6 @@ const DRAIN_MS: f64 = 4_000.0;
 
 /// The longest playback time of any later wait, such as a lock-delay, in milliseconds.
 const MAX_WAIT_MS: f64 = 2_500.0;
-
-/// The playback time for which a write travels, in milliseconds.
-const WRITE_MS: f64 = 550.0;
 
 /// The least playback time of a caption for each of its bytes, in milliseconds.
 const READING_MS: f64 = 32.0;
@@ -239,7 +236,7 @@ fn schedule(cues: &mut [Cue], expiry: Option<Time>) -> f64 {
         let ms = match &cue.caption {
             _ if Some(cue.at) < expiry => steady_ms,
             Some(caption) => steady_ms.min(MAX_WAIT_MS).max(READING_MS * caption.len() as f64),
-            None => WRITE_MS,
+            None => FLIGHT_MS,
         };
         cues[index + 1].ms = cue.ms + ms;
     }

@@ -34,7 +34,7 @@ pub use question::Question;
 pub use scene::{HandleDrag, Markers, Placement, Scene, SceneOptions, SceneSpec, Verdicts};
 pub use shape::{Font, Shape, Stroke, Style, Text};
 pub use slider::{snap_to_step, value_after_key_press};
-pub(crate) use story::ease;
+pub(crate) use story::{FLIGHT_MS, ease};
 pub use story::{InFlightMessage, Keyframe, KeyframeKind, Playhead, Story};
 pub use svg::{adaptive_svg_file, svg};
 pub use timeline::{

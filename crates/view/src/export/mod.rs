@@ -15,7 +15,7 @@ pub use animation::Gif;
 pub use import::{MAX_FILE_SIZE, check_file_size, import_json};
 pub use json::json;
 use locksim_model::StorageCheckKind;
-use locksim_params::{Keyword, Params, Query, Resolved};
+use locksim_params::{Keyword, Params, Query, Resolved, ViewOptions};
 pub use log::log;
 #[cfg(not(target_arch = "wasm32"))]
 pub use raster::rasterize;
@@ -25,7 +25,8 @@ pub use settings::{Setting, settings};
 /// rather than an embedded figure.
 pub fn page_url(page: &str, query: &Query) -> String {
     let page = page.split(['?', '#']).next().unwrap_or_default();
-    let printed = Query { view: query.view.for_full_page(), ..*query }.print();
+    let view = ViewOptions { quiz: None, ..query.view.for_full_page() };
+    let printed = Query { view, ..*query }.print();
     if printed.is_empty() { page.into() } else { format!("{page}?{printed}") }
 }
 

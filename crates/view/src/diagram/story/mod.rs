@@ -161,6 +161,9 @@ pub struct Story {
     pub duration_ms: f64,
 }
 
+/// The duration of a flight that no keyframe times, in milliseconds.
+pub const FLIGHT_MS: f64 = 550.0;
+
 /// The duration of the visual effect for a lost or rejected write, in milliseconds.
 const IMPACT_MS: f64 = 720.0;
 
