@@ -4,7 +4,8 @@ use std::fmt;
 
 use locksim_params::library::syntax::Dialect;
 
-use super::lock::{FoundLock, LockKind, MAX_LOCKS, Scan, has_word};
+use super::lock::{FoundLock, LockKind};
+use super::scan::{MAX_LOCKS, Scan, has_word};
 use super::source::{Kind, LexerRules, Source, file_dialect};
 
 /// The longest text that is read, in bytes.

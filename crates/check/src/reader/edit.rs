@@ -8,7 +8,8 @@ use locksim_params::library::syntax::{Reach, ValueSyntax};
 use locksim_params::{Key, Params, Value, schema};
 
 use super::evaluate::parse_number;
-use super::lock::{FoundLock, Scan};
+use super::lock::FoundLock;
+use super::scan::Scan;
 use super::sites::Occurrence;
 use super::source::{Kind, Tokens, unquote};
 use super::values::{bare_unit, interpret};

@@ -18,10 +18,12 @@ mod document;
 mod edit;
 mod evaluate;
 mod lock;
+mod scan;
 mod sites;
 mod source;
 mod values;
 
 pub use document::{COMMENT_MARKER, Document, MAX_TEXT_LEN, OtherLock, ReadError, read};
 pub use edit::{Edit, Hunk, edit, fragment};
-pub use lock::{FoundLock, LockKind, MAX_LOCKS, Reading, Role};
+pub use lock::{FoundLock, LockKind, Reading, Role};
+pub use scan::MAX_LOCKS;
