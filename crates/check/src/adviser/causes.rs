@@ -2,16 +2,14 @@
 
 use locksim_analysis::Run;
 use locksim_model::service::FailoverMode;
-use locksim_model::{
-    Anchor, ClientId, Duration, EventKind, Extent, Fault, FaultKind, OutageMode, Start, Target,
-    Time, WorkloadKind,
-};
+use locksim_model::{ClientId, Duration, EventKind, OutageMode, Time, WorkloadKind};
 use locksim_params::library::SymptomId;
 use locksim_params::{Params, PoolMode, RenewalChoice, Scenario, schema};
 use serde::{Deserialize, Serialize};
 
 use super::diagnosis::Diagnosis;
-use super::risks::SHARED_LOCK;
+use super::evidence::has_abort;
+use super::risks::{SHARED_LOCK, holder_partition};
 use super::rounding::SECOND;
 use crate::finding_id::FindingId;
 use crate::query::{CheckQuery, RequirementKey, default_lock};
@@ -125,12 +123,7 @@ fn runs_with(cause: Cause, lock: Params) -> Vec<Params> {
         ),
         Cause::Pause => vec![scenario(Scenario::Pause, long), scenario(Scenario::CheckPause, long)],
         Cause::Partition => {
-            let fault = Fault::new(
-                FaultKind::Partition,
-                Target::Connection(ClientId::A, None),
-                Extent::For(long),
-            );
-            let faults = [fault.with_start(Start::at_anchor(ClientId::A, Anchor::Work))].into();
+            let faults = [holder_partition(long)].into();
             vec![Params { faults, ..scenario(Scenario::Custom, long) }]
         }
         Cause::Outage => vec![outage(OutageMode::Hang, long), outage(OutageMode::Refuse, long)],
@@ -168,20 +161,33 @@ fn runs_with(cause: Cause, lock: Params) -> Vec<Params> {
     }
 }
 
-fn shows(symptom: SymptomId, run: &Run) -> bool {
+/// What a run must have to show a symptom.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Effect {
+    SharedLock,
+    LostLock,
+    BlockedWaiter,
+}
+
+fn effect(symptom: SymptomId) -> Effect {
     use SymptomId::*;
+    match symptom {
+        JobRanTwice | TwoHolders | ForeignRelease | PgBouncer => Effect::SharedLock,
+        LeaderElectionLost | PrimaryDemoted | LockNotOwned | RenewalFailed | SessionExpired => {
+            Effect::LostLock
+        }
+        WaiterGivesUp | JobStopped | Stuck => Effect::BlockedWaiter,
+    }
+}
+
+fn shows(symptom: SymptomId, run: &Run) -> bool {
     let trace = &run.trace;
     let is_shared = SHARED_LOCK.iter().any(|violation| violation.occurred_in(&trace.outcome))
         || run.longest_concurrent_work().is_some();
-    let mut events = trace.events.iter();
-    match symptom {
-        JobRanTwice | TwoHolders | ForeignRelease | PgBouncer => is_shared,
-        LeaderElectionLost | PrimaryDemoted | LockNotOwned | RenewalFailed | SessionExpired => {
-            is_shared
-                || trace.outcome.stepdowns > 0
-                || events.any(|event| matches!(event.kind, EventKind::Aborted { .. }))
-        }
-        WaiterGivesUp | JobStopped | Stuck => {
+    match effect(symptom) {
+        Effect::SharedLock => is_shared,
+        Effect::LostLock => is_shared || trace.outcome.stepdowns > 0 || has_abort(trace),
+        Effect::BlockedWaiter => {
             let setup = &trace.setup;
             // A healthy leader or long work that keeps its lock is no failure.
             let is_blocked_anyway = if setup.workload.kind().is_leader() {
@@ -189,7 +195,7 @@ fn shows(symptom: SymptomId, run: &Run) -> bool {
             } else {
                 setup.max_work_duration() >= LONG_WORK
             };
-            let early = events.take_while(|event| event.at < Time::ZERO + LEASE / 2);
+            let early = trace.events.iter().take_while(|event| event.at < Time::ZERO + LEASE / 2);
             !is_blocked_anyway
                 && early.filter(|event| matches!(event.kind, EventKind::Acquired { .. })).count()
                     < 2
@@ -215,10 +221,7 @@ fn likelihood(cause: Cause, diagnosis: &Diagnosis) -> Likelihood {
         }
     };
     let (query, has) = (&diagnosis.query, |id: &FindingId| diagnosis.finding(*id).is_some());
-    let is_blocked = matches!(
-        query.symptom,
-        Some(SymptomId::WaiterGivesUp | SymptomId::JobStopped | SymptomId::Stuck)
-    );
+    let is_blocked = query.symptom.map(effect) == Some(Effect::BlockedWaiter);
     match key {
         // Whether the holder tolerates a fault says nothing about how long it blocks others.
         Some(Pause | Outage) if is_blocked => Likelihood::Unknown,

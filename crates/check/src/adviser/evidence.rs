@@ -136,14 +136,15 @@ pub fn failing_run(
                     .is_none_or(|max| takeover_time(evidence.setup()).is_none_or(|time| time > max))
         }
         Requirement::Work | Requirement::Pause | Requirement::Outage => {
-            outcome.class() != OutcomeClass::Safe || has_abort(evidence.setup())
+            outcome.class() != OutcomeClass::Safe || has_abort(&Trace::of(evidence.setup()))
         }
     };
     is_shown.then_some(evidence)
 }
 
-fn has_abort(run: &Setup) -> bool {
-    Trace::of(run).events.iter().any(|event| matches!(event.kind, EventKind::Aborted { .. }))
+/// Returns whether a client aborts its work or its wait.
+pub(super) fn has_abort(trace: &Trace) -> bool {
+    trace.events.iter().any(|event| matches!(event.kind, EventKind::Aborted { .. }))
 }
 
 /// Returns the time from the first crash in `run` until a client acquires the lock, if one does.

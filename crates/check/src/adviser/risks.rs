@@ -99,6 +99,12 @@ fn if_emits(run: Params, is_match: fn(EventKind) -> bool) -> Option<Resolved> {
     Trace::of(run.setup()).events.iter().any(|it| is_match(it.kind)).then_some(run)
 }
 
+/// Returns a partition of client A from the service, which begins during its work.
+pub(super) fn holder_partition(duration: Duration) -> Fault {
+    Fault::new(FaultKind::Partition, Target::Connection(A, None), Extent::For(duration))
+        .with_start(Start::at_anchor(A, Anchor::Work))
+}
+
 struct Scenarios<'a> {
     query: &'a CheckQuery,
     required: RequiredValues,
@@ -289,12 +295,11 @@ impl Scenarios<'_> {
         let is_exposed = (self.setup().has_renewals() || !profile.has_lease())
             && (!self.params().workload.is_leader() || self.setup().has_unaware_leaders());
         let expiry = if profile.has_lease() { self.lease()? } else { profile.keepalive() };
-        let duration = Extent::For(expiry.min(*ranges::FAULT.end() / 2) * 2);
-        let fault = Fault::new(FaultKind::Partition, Target::Connection(A, None), duration);
-        let faults = [fault.with_start(Start::at_anchor(A, Anchor::Work))].into();
-        let run = match self.params().workload.is_scheduled() {
-            true => Params { faults, ..self.params() },
-            false => Params { faults, tries: None, max_wait: None, ..self.params() },
+        let faults = [holder_partition(expiry.min(*ranges::FAULT.end() / 2) * 2)].into();
+        let run = if self.params().workload.is_scheduled() {
+            Params { faults, ..self.params() }
+        } else {
+            Params { faults, tries: None, max_wait: None, ..self.params() }
         };
         is_exposed
             .then(|| run.resolve())
