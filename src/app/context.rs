@@ -27,9 +27,9 @@ use super::state::url::UrlState;
 pub fn provide(query_string: &str, placement: Placement) {
     let bridge = ContextBridge(StoredValue::default());
     bridge.add(bridge);
-    let url = bridge.add(UrlState::new(query_string, placement));
-    let panels = bridge.add(PanelState::new(&url.query_untracked()));
     let player = bridge.add(PlayerState::new());
+    let url = bridge.add(UrlState::new(query_string, placement, player));
+    let panels = bridge.add(PanelState::new(&url.query_untracked()));
     let drag = bridge.add(DragState::default());
     let quiz = bridge.add(QuizState::default());
     let run = bridge.add(RunState::new(url, player));

@@ -4,6 +4,7 @@ use leptos::prelude::*;
 use locksim_analysis::explanation::Tone;
 use locksim_analysis::quiz::{Answer, QuizQuestion};
 use locksim_view::diagram::Placement;
+use locksim_view::player::Viewing;
 use locksim_view::text::quiz::{answer_label, feedback};
 use locksim_view::text::{Verdict, intro_caption};
 
@@ -171,7 +172,10 @@ pub fn caption_text(run: RunState, player: PlayerState, timeline: TimelineState)
 }
 
 fn title(run: RunState, player: PlayerState) -> String {
-    player.progress().verdict_override.map_or_else(|| run.scene().title(), |verdict| verdict.title)
+    player
+        .get()
+        .verdict_override()
+        .map_or_else(|| run.scene().title(), |verdict| verdict.title.clone())
 }
 
 /// Returns the name of the caption's tone, or `None` if it is neutral.
@@ -187,7 +191,7 @@ pub fn caption_tone(run: RunState, timeline: TimelineState) -> Option<&'static s
 }
 
 fn verdict(run: RunState, player: PlayerState) -> Verdict {
-    player.progress().verdict_override.unwrap_or_else(|| run.scene().verdict.clone())
+    player.get().verdict_override().unwrap_or(&run.scene().verdict).clone()
 }
 
 /// The answer buttons of a quiz question. They stay after the answer, and mark it as right or wrong.
@@ -242,12 +246,12 @@ pub fn PlayButton() -> impl IntoView {
     let (url, player, playback) = (use_url(), use_player(), use_playback());
     let pauser = use_pauser();
     let state = move || {
-        let progress = player.progress();
-        if progress.awaits_resume() {
+        let player = player.get();
+        if player.awaits_resume() {
             ("Cancel", CANCEL_ICON)
-        } else if progress.is_playing {
+        } else if player.is_playing() {
             ("Pause", PAUSE_ICON)
-        } else if progress.elapsed.is_none() && progress.has_played {
+        } else if player.elapsed().is_none() && player.viewing() != Viewing::Unplayed {
             ("Replay", REPLAY_ICON)
         } else {
             ("Play", PLAY_ICON)
@@ -255,13 +259,13 @@ pub fn PlayButton() -> impl IntoView {
     };
     let name = move || state().0;
     let on_click = move |_| {
-        if player.progress_untracked().awaits_resume() {
+        if player.get_untracked().awaits_resume() {
             return pauser.cancel();
         }
         playback.toggle();
         // On a small screen, the timeline may be out of view when the user clicks this button.
         // Scroll only on the main page, because an embedded figure must not scroll its host page.
-        if url.place() == Placement::Page && player.progress_untracked().is_playing {
+        if url.place() == Placement::Page && player.get_untracked().is_playing() {
             browser::scroll_into_view(".diagram");
         }
     };

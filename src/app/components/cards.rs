@@ -128,7 +128,7 @@ fn Storage(card: StorageCard) -> impl IntoView {
 #[component]
 fn FlyingCopies() -> impl IntoView {
     let (run, timeline, player) = (use_run(), use_timeline(), use_player());
-    let pace = Memo::new(move |_| player.progress().pace().cloned());
+    let pace = Memo::new(move |_| player.get().pace().cloned());
     let flights = Memo::new(move |_| {
         let (scene, axis, pace) = (run.scene(), timeline.axis(), pace.get());
         Flights::new(&scene.run, &|at| match &pace {
@@ -137,9 +137,9 @@ fn FlyingCopies() -> impl IntoView {
         })
     });
     let copies = Memo::new(move |_| {
-        let (progress, frame) = (player.progress(), timeline.frame());
-        let is_moving = progress.is_playing || frame.playhead.as_ref()?.message.is_some();
-        let elapsed = progress.elapsed.filter(|_| is_moving)?;
+        let (player, frame) = (player.get(), timeline.frame());
+        let is_moving = player.is_playing() || frame.playhead.as_ref()?.message.is_some();
+        let elapsed = player.elapsed().filter(|_| is_moving)?;
         Some(flights.read().at(elapsed))
             .filter(|copies| !copies.is_empty() && !browser::prefers_reduced_motion())
     });

@@ -53,8 +53,8 @@ impl ShownValue {
     }
 
     fn count(self) -> Option<Duration> {
-        let progress = self.is_counting.get().then(|| self.player.progress())?;
-        Some(progress.pace()?.pause_at(progress.elapsed?))
+        let player = self.is_counting.get().then(|| self.player.get())?;
+        Some(player.pace()?.pause_at(player.elapsed()?))
     }
 
     pub fn value(self) -> Value {

@@ -52,7 +52,7 @@ pub fn RunView(
 fn SteadyHeight(children: Children) -> impl IntoView {
     let (drag, element) = (use_drag(), NodeRef::<leptos::html::Div>::new());
     let player = use_player();
-    let is_held = Memo::new(move |_| drag.is_pointer_down() || player.progress().horizon.is_some());
+    let is_held = Memo::new(move |_| drag.is_pointer_down() || player.get().horizon().is_some());
     let style = move || {
         let element = is_held.get().then(|| element.get_untracked()).flatten()?;
         // Sixty-fourths are the browser's own unit, and formatting a float would add to the download.

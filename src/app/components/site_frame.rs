@@ -5,14 +5,13 @@ use locksim_params::{Keyword, Query, ThemeChoice};
 use wasm_bindgen::JsCast as _;
 
 use crate::app::browser;
-use crate::app::context::{use_player, use_url};
-use crate::app::state::player::PlayerState;
+use crate::app::context::use_url;
 use crate::app::state::url::UrlState;
 
 /// Binds the theme selector, and makes the Embed link carry the current run.
 pub fn init() {
-    let (url, player) = (use_url(), use_player());
-    Effect::new(move || bind_theme_select(url, player));
+    let url = use_url();
+    Effect::new(move || bind_theme_select(url));
     Effect::new(move || {
         // The lesson locks the pause of most steps, which says nothing about a figure.
         let run = url.query().edit(|query| query.view.controls = Query::default().view.controls);
@@ -24,7 +23,7 @@ pub fn init() {
 }
 
 /// Keeps the theme selector in sync with the query.
-fn bind_theme_select(url: UrlState, player: PlayerState) {
+fn bind_theme_select(url: UrlState) {
     let select = document().get_element_by_id("theme").and_then(|element| element.dyn_into().ok());
     let Some(select): Option<web_sys::HtmlSelectElement> = select else {
         return;
@@ -37,7 +36,6 @@ fn bind_theme_select(url: UrlState, player: PlayerState) {
     let chosen = select.clone();
     browser::listen(&select, "change", move |_| {
         let theme = ThemeChoice::from_keyword(&chosen.value()).unwrap_or(ThemeChoice::Auto);
-        player.cancel_live_pause();
         url.update_view(|view| view.theme = theme);
     });
 }

@@ -6,7 +6,7 @@ use web_sys::KeyboardEvent;
 
 use super::shortcuts::CONTROLS;
 use crate::app::browser;
-use crate::app::context::{use_mode, use_pauser, use_player, use_url};
+use crate::app::context::{use_mode, use_pauser, use_url};
 
 /// The button that enters full screen and presentation mode.
 #[component]
@@ -40,11 +40,9 @@ pub fn SlideControls(
 ) -> impl IntoView {
     let url = use_url();
     let (mode, pauser) = (use_mode(), use_pauser());
-    let player = use_player();
     let forward =
         move || if mode.get_untracked().is_live() { pauser.resume() } else { forward.run(()) };
     let leave = move || {
-        player.cancel_live_pause();
         url.update_view(|view| view.present = false);
         request_animation_frame(|| browser::focus("[data-id=Tools], .lesson [data-id=present]"));
         if document().fullscreen_element().is_some() {

@@ -2,6 +2,7 @@
 
 use leptos::prelude::*;
 use locksim_params::schema;
+use locksim_view::player::Input;
 
 use super::log::Log;
 use super::panel_frame::{PanelHeader, Panels};
@@ -143,7 +144,7 @@ fn ShareDialog() -> impl IntoView {
     on_cleanup(move || panels.set_sharing(false));
     let open = move |_| {
         // The link includes the playback position, which must not move while it is displayed.
-        player.pause();
+        player.send(Input::Stop);
         panels.set_sharing(dialog.get().is_some_and(|dialog| dialog.show_modal().is_ok()));
     };
     view! {

@@ -6,6 +6,7 @@ use locksim_model::Time;
 use locksim_params::presets::UserChoice;
 use locksim_params::{Params, Query, ViewOptions};
 use locksim_view::diagram::{Placement, Story};
+use locksim_view::player::Input;
 
 use super::playback::Playback;
 use crate::app::browser;
@@ -57,29 +58,7 @@ impl Navigator {
             return;
         }
         Effect::new(move || browser::set_theme(self.url.query().view.theme));
-        Effect::new(move || self.url.sync_history(true));
-        Effect::new(move || {
-            // A live pause that has changed nothing leaves no entry behind.
-            if self.player.progress().live.is_none() && self.url.take_reservation() {
-                browser::undo(false);
-            }
-        });
-        Effect::new(move || {
-            let listener = window_event_listener(leptos::ev::popstate, move |_| {
-                let address = browser::query_string();
-                // Leaving a reserved entry must not undo what the user has done instead.
-                let is_shown = *Query::parse(&address).0 == *self.url.query_untracked();
-                if self.url.take_reservation() || !is_shown {
-                    self.load(&address);
-                }
-                // Nor is that entry anything to redo.
-                self.url.sync_history(is_shown);
-                request_animation_frame(|| {
-                    browser::set_scroll_restoration(web_sys::ScrollRestoration::Auto)
-                });
-            });
-            on_cleanup(move || listener.remove());
-        });
+        self.url.follow_history(move |query_string| self.load(query_string));
     }
 
     /// Loads a query string, including its quiz question and playback position. Does not change the
@@ -99,7 +78,7 @@ impl Navigator {
 
     /// Stops playback. Another service or scenario also starts with the timeline alone.
     fn leave_run_for(self, next: &Params) {
-        self.player.reset();
+        self.player.send(Input::ChangeRun);
         let current = self.url.query_untracked().params;
         if (current.service, current.scenario) != (next.service, next.scenario) {
             self.cards.close_unless_chosen();

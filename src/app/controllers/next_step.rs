@@ -5,6 +5,7 @@ use locksim_check::next_step::{Action, FollowUpAction, Offer, Stage};
 use locksim_params::{Params, Query, schema};
 use locksim_view::diagram::live::{can_pause, has_pause};
 use locksim_view::diagram::{Placement, Story};
+use locksim_view::player::{Phase, Viewing};
 
 use super::navigator::Navigator;
 use super::pauser::Pauser;
@@ -12,7 +13,7 @@ use super::playback::Playback;
 use super::resizer::Resizer;
 use crate::app::state::mode::Mode;
 use crate::app::state::panels::{Panel, PanelState};
-use crate::app::state::player::{LivePhase, PlayerState};
+use crate::app::state::player::PlayerState;
 use crate::app::state::run::RunState;
 use crate::app::state::url::{Change, UrlState};
 
@@ -59,17 +60,17 @@ impl NextStep {
     }
 
     fn stage(self) -> Stage {
-        let (mode, progress) = (self.mode.get(), self.player.progress());
-        match progress.live {
-            Some(LivePhase::Paused(_)) if !progress.is_playing => Stage::ClockStopped,
-            Some(LivePhase::Preparing | LivePhase::Paused(_)) => Stage::ClockRunning,
-            Some(LivePhase::Resuming(_)) => Stage::Playback,
-            None if mode.is_in_playback() && !self.url.is_compact_figure() => Stage::Playback,
-            None if mode.is_asking() => Stage::Question,
-            None if mode.is_client_view() => Stage::ClientView,
-            None if progress.is_resumed_early => Stage::ResumedEarly,
-            None if progress.has_played || progress.verdict_override.is_some() => Stage::Played,
-            None => Stage::Unplayed,
+        let (mode, player) = (self.mode.get(), self.player.get());
+        match (player.phase(), player.viewing()) {
+            (Phase::Paused(..), _) if !player.is_playing() => Stage::ClockStopped,
+            (Phase::Preparing | Phase::Paused(..), _) => Stage::ClockRunning,
+            (Phase::Resuming(..), _) => Stage::Playback,
+            (Phase::Story { .. }, _) if !self.url.is_compact_figure() => Stage::Playback,
+            _ if mode.is_asking() => Stage::Question,
+            _ if mode.is_client_view() => Stage::ClientView,
+            (_, Viewing::ResumedEarly) => Stage::ResumedEarly,
+            (_, Viewing::Played) | (Phase::OtherVerdict(_), _) => Stage::Played,
+            (_, Viewing::Unplayed) => Stage::Unplayed,
         }
     }
 

@@ -4,6 +4,7 @@
 use leptos::prelude::*;
 use locksim_analysis::snapshot::Moment;
 use locksim_view::diagram::{Placement, Story};
+use locksim_view::player::Input;
 
 use crate::app::browser;
 use crate::app::state::cards::CardsState;
@@ -40,18 +41,18 @@ impl Playback {
     /// Runs a command once the scene is ready. It is about the run in the URL, so it cancels a live
     /// pause.
     fn when_ready(self, command: impl FnOnce() + 'static) {
-        self.player.cancel_live_pause();
+        self.player.send(Input::CancelPause);
         self.run.when_ready(command);
     }
 
     /// Pauses, or plays from the current position.
     pub fn toggle(self) {
         self.when_ready(move || {
-            let progress = self.player.progress_untracked();
-            if progress.is_playing {
-                self.player.pause();
+            let player = self.player.get_untracked();
+            if player.is_playing() {
+                self.player.send(Input::Stop);
             } else {
-                self.play(move |_| progress.elapsed.unwrap_or_default());
+                self.play(move |_| player.elapsed().unwrap_or_default());
             }
         });
     }
@@ -65,7 +66,7 @@ impl Playback {
             let scene = self.run.scene_untracked();
             let until = self.end_ms();
             let from = Some(from(scene.story())).filter(|from| *from < until).unwrap_or_default();
-            self.player.play(scene, from, until);
+            self.player.play(Input::Play(from), scene, until);
         });
     }
 
@@ -113,7 +114,7 @@ impl Playback {
                 .take_while(|&it| story.keyframe_shown_ms(it) < end)
                 .count();
             let current =
-                self.player.progress_untracked().elapsed.map(|elapsed| story.keyframe_at(elapsed));
+                self.player.get_untracked().elapsed().map(|elapsed| story.keyframe_at(elapsed));
             let target = current.unwrap_or(count).saturating_add_signed(keyframes);
             if target < count {
                 self.player.seek(story.keyframe_shown_ms(target));

@@ -6,6 +6,7 @@ use locksim_model::{Duration, Time};
 use locksim_params::presets::UserChoice;
 use locksim_params::{Params, Value, ranges, schema};
 use locksim_view::diagram::{HandleDrag, HandleKind, HandlePosition, handles, snap_to_step};
+use locksim_view::player::Input;
 use locksim_view::text::loss_threshold_verdict;
 
 use super::navigator::Navigator;
@@ -162,10 +163,8 @@ impl Resizer {
                 self.grow(duration + PAUSE_STEP, limit, generation);
             } else if self.player.generation() == generation {
                 self.drag.release();
-                self.player.show_verdict(loss_threshold_verdict(
-                    limit,
-                    &self.run.scene_untracked().verdict,
-                ));
+                let verdict = loss_threshold_verdict(limit, &self.run.scene_untracked().verdict);
+                self.player.send(Input::ShowVerdict(verdict.into()));
             }
         };
         set_timeout(next, std::time::Duration::from_millis(delay));

@@ -5,6 +5,7 @@ use leptos::prelude::*;
 use locksim_model::Time;
 use locksim_params::{Query, ViewOptions};
 use locksim_view::embed::merge_queries;
+use locksim_view::player::Input;
 use wasm_bindgen::JsCast as _;
 use web_sys::CustomEvent;
 
@@ -71,12 +72,14 @@ impl Commands {
     }
 
     fn control_playback(self, name: &str, argument: &str) {
-        let progress = self.player.progress_untracked();
+        let player = self.player.get_untracked();
         match name {
-            "play" if !progress.is_playing => self.playback.toggle(),
-            "pause" => self.player.pause(),
+            "play" if !player.is_playing() => self.playback.toggle(),
+            "pause" => {
+                self.player.send(Input::Stop);
+            }
             // If the whole run is displayed, there is no next keyframe, so go back to the first.
-            "step" => self.playback.step(if progress.elapsed.is_some() { 1 } else { isize::MIN }),
+            "step" => self.playback.step(if player.elapsed().is_some() { 1 } else { isize::MIN }),
             "seek" => {
                 if let Ok(microseconds) = argument.parse() {
                     self.playback.seek(Time::from_micros(microseconds).into());

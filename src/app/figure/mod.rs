@@ -119,7 +119,7 @@ fn SimulatorLink() -> impl IntoView {
     let href = move || {
         let mut query = *url.query();
         query.view = query.view.for_full_page();
-        if let (Some(_), Some(playhead)) = (player.progress().elapsed, &timeline.frame().playhead)
+        if let (Some(_), Some(playhead)) = (player.get().elapsed(), &timeline.frame().playhead)
             && !playhead.is_live
         {
             query.view.time = playhead.now.at.since(Time::ZERO);

@@ -86,15 +86,15 @@ impl Mode {
         cards: CardsState,
     ) -> Memo<Mode> {
         Memo::new(move |_| {
-            let (query, progress) = (url.query(), player.progress());
+            let (query, player) = (url.query(), player.get());
             let disclosure = match (quiz.question(), quiz.answered()) {
                 _ if url.is_client_view() => Disclosure::ClientView,
                 (None, _) => Disclosure::Outcome,
                 (Some(_), None) => Disclosure::Question,
                 (Some(_), Some(_)) => Disclosure::Answer,
             };
-            let playback = match progress.elapsed {
-                _ if progress.live.is_some() => PlaybackPhase::Live,
+            let playback = match player.elapsed() {
+                _ if player.is_live() => PlaybackPhase::Live,
                 Some(_) => PlaybackPhase::InProgress,
                 None => PlaybackPhase::WholeRun,
             };

@@ -41,7 +41,7 @@ impl RunState {
         // Slides use the compact layout of an embedded figure, scaled up to fill the screen.
         let placement =
             Memo::new(move |_| if url.is_presenting() { Placement::Embedded } else { url.place() });
-        let is_paused = Memo::new(move |_| player.progress().awaits_resume());
+        let is_paused = Memo::new(move |_| player.get().awaits_resume());
         let requested = Memo::new(move |_| {
             let mut spec = SceneSpec::of(
                 &counterexample.get().map_or_else(|| url.query(), ResolvedQuery::from),
@@ -57,19 +57,16 @@ impl RunState {
         });
         let long = long_scene(Memo::new(move |_| quick.read().is_none().then(|| requested.get())));
         let current = move || quick.get().or_else(|| long.get());
-        let is_live = Memo::new(move |_| player.progress().live.is_some());
-        let before_pause = StoredValue::new(None);
+        let is_live = Memo::new(move |_| player.get().is_live());
+        // A stand-in must not be what fades out while the next run is simulated.
+        let outside_pause = memo_by_identity(move |previous| {
+            (!is_live.get()).then(current).flatten().or_else(|| previous?.clone())
+        });
         let scene = Memo::new_with_compare(
             move |previous: Option<&Arc<Scene>>| {
                 let default = || Arc::new(Scene::of(&Resolved::default().into(), placement.get()));
-                // A stand-in must not be what fades out while the next run is simulated.
-                let previous =
-                    if is_live.get() { previous.cloned() } else { before_pause.get_value() };
-                let scene = current().or(previous).unwrap_or_else(default);
-                if !is_live.get() {
-                    before_pause.set_value(Some(scene.clone()));
-                }
-                scene
+                let live = is_live.get().then(|| current().or(previous.cloned())).flatten();
+                live.or(outside_pause.get()).unwrap_or_else(default)
             },
             |one, other| one.map(Arc::as_ptr) != other.map(Arc::as_ptr),
         );

@@ -51,7 +51,7 @@ impl TimelineState {
     ) -> TimelineState {
         let (width, divergence) = (RwSignal::new(DEFAULT_WIDTH), RwSignal::new(None));
         let scale = RwSignal::new(None::<Arc<Scene>>);
-        let horizon = Memo::new(move |_| player.progress().horizon);
+        let horizon = Memo::new(move |_| player.get().horizon());
         let is_live = Memo::new(move |_| mode.get().is_live());
         let axis = memo_without_eq(move || {
             let (scene, scale) = (run.scene(), scale.get());
@@ -63,7 +63,7 @@ impl TimelineState {
             live.filter(|axis| is_live.get() || scene.run.end < axis.end()).unwrap_or(fitted)
         });
         let handles = Memo::new(move |_| {
-            let is_at_rest = !player.progress().is_playing && !mode.get().hides_outcome();
+            let is_at_rest = !player.get().is_playing() && !mode.get().hides_outcome();
             // The fault editor has its own handles.
             if is_at_rest && !panels.is_open(Panel::Faults) { url.handles() } else { Vec::new() }
         });
@@ -71,7 +71,7 @@ impl TimelineState {
         let visible_markers = Memo::new(move |_| {
             let has_other_text = is_live.get()
                 || quiz.question().is_some()
-                || player.progress().verdict_override.is_some();
+                || player.get().verdict_override().is_some();
             // The fault editor draws over the diagram, and on a phone, Options covers the steps.
             let is_covered = panels.is_open(Panel::Faults)
                 || panels.is_open(Panel::Options) && width.get() < Layout::WIDE_MIN_WIDTH;
@@ -80,12 +80,12 @@ impl TimelineState {
         let shows_cards = Memo::new(move |_| mode.get().shows_cards());
         let frame = memo_without_eq(move || {
             let (scene, axis, handle) = (run.scene(), axis.get(), drag.handle());
-            let progress = player.progress();
-            if let (None, Some(question)) = (progress.elapsed, quiz.open_question()) {
+            let player = player.get();
+            if let (None, Some(question)) = (player.elapsed(), quiz.open_question()) {
                 let diagram = scene.quiz_diagram(&question, width.get(), &axis);
                 return Frame { diagram, playhead: Some(question.playhead.clone()) };
             }
-            let playhead = progress.elapsed.map(|elapsed| match progress.pace() {
+            let playhead = player.elapsed().map(|elapsed| match player.pace() {
                 Some(live) => live.playhead_at(elapsed),
                 None => scene.story().playhead_at(elapsed, &axis),
             });

@@ -10,9 +10,11 @@ use locksim_params::{
 };
 use locksim_view::diagram::live::has_pause;
 use locksim_view::diagram::{HandleKind, Placement};
+use locksim_view::player::Input;
 use locksim_view::text::unsupported_reason;
 use web_sys::ScrollRestoration;
 
+use super::player::PlayerState;
 use crate::app::browser;
 
 /// How an edit is recorded in the browser history.
@@ -43,8 +45,8 @@ pub struct UrlState {
     is_presenting: Memo<bool>,
     notices: RwSignal<Vec<String>>,
     history: RwSignal<HistoryPosition>,
-    /// Whether the current history entry is a copy of the one before it, which the next edit takes.
-    is_entry_reserved: StoredValue<bool>,
+    /// The owner of the live pause, which reserves a history entry and ends at any other edit.
+    player: PlayerState,
     /// The URL parameter that the user is currently adjusting, if any.
     adjusting: StoredValue<Option<&'static str>>,
     previous_params: StoredValue<Option<Params>>,
@@ -55,7 +57,7 @@ pub struct UrlState {
 }
 
 impl UrlState {
-    pub fn new(query_string: &str, place: Placement) -> UrlState {
+    pub fn new(query_string: &str, place: Placement, player: PlayerState) -> UrlState {
         let (query, notices) = Query::parse(query_string);
         let query = RwSignal::new(query);
         UrlState {
@@ -68,7 +70,7 @@ impl UrlState {
             }),
             notices: RwSignal::new(notices.iter().map(ToString::to_string).collect()),
             history: RwSignal::default(),
-            is_entry_reserved: StoredValue::new(false),
+            player,
             adjusting: StoredValue::new(None),
             previous_params: StoredValue::new(None),
             chain: StoredValue::default(),
@@ -203,7 +205,7 @@ impl UrlState {
     /// Writes the run into the address bar, unless the page's URL names something other than a run.
     fn write_address(self, query_string: &str, is_new_entry: bool) {
         let push = match self.place {
-            Placement::Page => !self.take_reservation() && is_new_entry,
+            Placement::Page => !self.player.send(Input::EndReservation) && is_new_entry,
             // The history of an embedded figure belongs to its host page.
             Placement::Embedded => false,
             Placement::Lesson | Placement::Sidebar => return,
@@ -219,21 +221,42 @@ impl UrlState {
             browser::set_scroll_restoration(ScrollRestoration::Manual);
             self.write_address(&self.query_untracked().print(), true);
             browser::set_scroll_restoration(ScrollRestoration::Auto);
-            self.is_entry_reserved.set_value(true);
         }
     }
 
-    /// Ends the reservation of the current history entry, and returns whether there was one.
-    pub fn take_reservation(self) -> bool {
-        std::mem::take(&mut *self.is_entry_reserved.write_value())
+    /// Follows the browser's history, and calls `load` with the query string after Back or Forward.
+    pub fn follow_history(self, load: impl Fn(&str) + Copy + 'static) {
+        Effect::new(move || {
+            if self.player.get().has_unused_entry() {
+                self.player.send(Input::EndReservation);
+                browser::undo(false);
+            }
+        });
+        Effect::new(move || {
+            self.sync_history(true);
+            browser::listen(&window(), "popstate", move |_| {
+                let address = browser::query_string();
+                // Leaving a reserved entry must not undo what the user has done instead.
+                let is_shown = *Query::parse(&address).0 == *self.query_untracked();
+                if self.player.send(Input::EndReservation) || !is_shown {
+                    load(&address);
+                }
+                // Nor is that entry anything to redo.
+                self.sync_history(is_shown);
+                request_animation_frame(|| {
+                    browser::set_scroll_restoration(ScrollRestoration::Auto)
+                });
+            });
+        });
     }
 
-    /// Changes display options without adding a history entry.
+    /// Changes display options without adding a history entry. Playback goes on, but a live pause ends.
     pub fn update_view(self, update: impl FnOnce(&mut ViewOptions)) {
         let before = *self.query_untracked();
         let mut query = before;
         update(&mut query.view);
         if query != before {
+            self.player.send(Input::CancelPause);
             self.replace(query);
         }
     }
@@ -318,7 +341,7 @@ impl UrlState {
 
     /// Reads the history position from the browser. If `is_new_entry` is true, also clears the redo
     /// history.
-    pub fn sync_history(self, is_new_entry: bool) {
+    fn sync_history(self, is_new_entry: bool) {
         let index = browser::history_index();
         self.history.update(|it| {
             *it = HistoryPosition {

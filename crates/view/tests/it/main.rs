@@ -6,5 +6,6 @@ mod diagram;
 mod embedding;
 mod exports;
 mod live;
+mod player;
 mod support;
 mod text;

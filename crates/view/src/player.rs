@@ -1,0 +1,217 @@
+//! The state machine of playback, which also owns the [live pause](crate::diagram::live).
+//!
+//! ```text
+//!          PauseClient           StandInReady          ResumeClient            RunReady
+//! WholeRun ──────────▶ Preparing ───────────▶ Paused ───────────▶ Resuming ───────────▶ Story
+//! ```
+//!
+//! Any other command leaves that path, and so cancels the pause. The URL changes only when the
+//! reader resumes client A, so there is nothing to restore. Positions are in milliseconds of
+//! playback time.
+
+use std::sync::Arc;
+
+use locksim_model::Time;
+
+use crate::diagram::live::LivePause;
+use crate::text::Verdict;
+
+/// What the player shows.
+#[derive(Clone, PartialEq, Debug, Default)]
+pub enum Phase {
+    /// The whole run, without a playhead.
+    #[default]
+    WholeRun,
+    /// The whole run, with this verdict in place of its own.
+    OtherVerdict(Arc<Verdict>),
+    /// A position in the run's story.
+    Story {
+        /// The position.
+        elapsed: f64,
+        /// Whether the position advances.
+        is_playing: bool,
+        /// The [`LivePause::horizon`] of the pause that has led here, whose time axis stays.
+        horizon: Option<Time>,
+    },
+    /// The reader has paused client A, and the stand-in is being simulated.
+    Preparing,
+    /// Client A is paused in the stand-in, whose clock has reached this position.
+    Paused(Arc<LivePause>, f64),
+    /// The playhead waits at this position for the run that the reader's press has set.
+    Resuming(Arc<LivePause>, f64),
+}
+
+/// What the reader has seen of the current run.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub enum Viewing {
+    /// It has not been played.
+    #[default]
+    Unplayed,
+    /// It has been played, at least in part.
+    Played,
+    /// It comes from a live pause that was too short to change the outcome.
+    ResumedEarly,
+}
+
+/// A command to the player, or the arrival of something that it waits for.
+#[derive(Clone, Debug)]
+pub enum Input {
+    /// Shows the whole of another run.
+    ChangeRun,
+    /// Shows the whole run.
+    ShowWholeRun,
+    /// Shows the whole run with another verdict.
+    ShowVerdict(Arc<Verdict>),
+    /// Stops at a position in the story.
+    Seek(f64),
+    /// Plays the story from a position.
+    Play(f64),
+    /// Stops at the current position. A live pause has none in the story, and is canceled.
+    Stop,
+    /// The animation has reached a position.
+    Advance(f64),
+    /// Starts a live pause, and reserves a history entry for it.
+    PauseClient,
+    /// The stand-in has been simulated, and has this pace.
+    StandInReady(Arc<LivePause>),
+    /// Ends the live pause at the current position.
+    ResumeClient,
+    /// The run that follows the live pause has been simulated.
+    RunReady {
+        /// The position in its story at which the reader has resumed client A.
+        from: f64,
+        /// Whether a longer pause would have had another outcome.
+        is_early: bool,
+    },
+    /// Cancels a live pause.
+    CancelPause,
+    /// An edit has taken the reserved history entry, or Back has left it.
+    EndReservation,
+}
+
+/// The state of playback. It changes only by [`Player::after`].
+#[derive(Clone, PartialEq, Debug, Default)]
+pub struct Player {
+    phase: Phase,
+    viewing: Viewing,
+    /// Whether the current history entry is the copy that lets Back cancel a live pause. It outlives
+    /// the pause, because the action that has ended that may go on to make an edit.
+    has_reserved_entry: bool,
+}
+
+impl Player {
+    /// Returns the next state, or `None` if `input` means nothing in this phase, like a simulation
+    /// that finishes after its pause was canceled.
+    pub fn after(&self, input: Input) -> Option<Player> {
+        use Phase::*;
+        let Player { mut viewing, mut has_reserved_entry, .. } = *self;
+        let story = |elapsed, is_playing| Story { elapsed, is_playing, horizon: self.horizon() };
+        let phase = match (input, &self.phase) {
+            (Input::ChangeRun, _) => {
+                viewing = Viewing::Unplayed;
+                WholeRun
+            }
+            (Input::ShowVerdict(verdict), _) => OtherVerdict(verdict),
+            (Input::Seek(to), _) | (Input::Stop, &Story { elapsed: to, .. }) => story(to, false),
+            (Input::ShowWholeRun | Input::Stop, _) => WholeRun,
+            (Input::Play(from), _) => {
+                if viewing == Viewing::Unplayed {
+                    viewing = Viewing::Played;
+                }
+                story(from, true)
+            }
+            (Input::Advance(to), Story { is_playing: true, .. }) => story(to, true),
+            (Input::Advance(to), Paused(live, _)) if self.is_playing() => {
+                Paused(live.clone(), to.min(live.duration_ms))
+            }
+            (Input::PauseClient, _) if !self.is_live() => {
+                has_reserved_entry = true;
+                Preparing
+            }
+            (Input::StandInReady(live), Preparing) => Paused(live, 0.0),
+            (Input::ResumeClient, Paused(live, elapsed)) => {
+                viewing = Viewing::Played;
+                Resuming(live.clone(), *elapsed)
+            }
+            (Input::RunReady { from, is_early }, Resuming(..)) => {
+                if is_early {
+                    viewing = Viewing::ResumedEarly;
+                }
+                story(from, true)
+            }
+            (Input::CancelPause, _) if self.is_live() => WholeRun,
+            (Input::EndReservation, phase) if has_reserved_entry => {
+                has_reserved_entry = false;
+                if self.awaits_resume() { WholeRun } else { phase.clone() }
+            }
+            _ => return None,
+        };
+        Some(Player { phase, viewing, has_reserved_entry })
+    }
+
+    /// Returns what the player shows.
+    pub fn phase(&self) -> &Phase {
+        &self.phase
+    }
+
+    /// Returns what the reader has seen of the current run.
+    pub fn viewing(&self) -> Viewing {
+        self.viewing
+    }
+
+    /// Returns the position, or `None` if there is no playhead.
+    pub fn elapsed(&self) -> Option<f64> {
+        match self.phase {
+            Phase::WholeRun | Phase::OtherVerdict(_) | Phase::Preparing => None,
+            Phase::Story { elapsed, .. }
+            | Phase::Paused(_, elapsed)
+            | Phase::Resuming(_, elapsed) => Some(elapsed),
+        }
+    }
+
+    /// Returns whether the position advances.
+    pub fn is_playing(&self) -> bool {
+        match &self.phase {
+            Phase::Story { is_playing, .. } => *is_playing,
+            Phase::Paused(live, elapsed) => *elapsed < live.duration_ms,
+            Phase::WholeRun | Phase::OtherVerdict(_) | Phase::Preparing | Phase::Resuming(..) => {
+                false
+            }
+        }
+    }
+
+    /// Returns whether the reader has paused client A, and has yet to resume it.
+    pub fn awaits_resume(&self) -> bool {
+        matches!(self.phase, Phase::Preparing | Phase::Paused(..))
+    }
+
+    /// Returns whether a live pause takes the place of the story.
+    pub fn is_live(&self) -> bool {
+        matches!(self.phase, Phase::Preparing | Phase::Paused(..) | Phase::Resuming(..))
+    }
+
+    /// Returns whether a live pause has ended without an edit, so that its history entry must go.
+    pub fn has_unused_entry(&self) -> bool {
+        self.has_reserved_entry && !self.is_live()
+    }
+
+    /// Returns the live pause that paces the playhead, if any.
+    pub fn pace(&self) -> Option<&Arc<LivePause>> {
+        let (Phase::Paused(live, _) | Phase::Resuming(live, _)) = &self.phase else { return None };
+        Some(live)
+    }
+
+    /// Returns the time that the axis covers from the start of a live pause to the end of its playback.
+    pub fn horizon(&self) -> Option<Time> {
+        if let Phase::Story { horizon, .. } = self.phase {
+            horizon
+        } else {
+            Some(self.pace()?.horizon)
+        }
+    }
+
+    /// Returns the verdict to show instead of the run's own, if any.
+    pub fn verdict_override(&self) -> Option<&Verdict> {
+        if let Phase::OtherVerdict(verdict) = &self.phase { Some(verdict) } else { None }
+    }
+}

@@ -1,0 +1,109 @@
+//! Tests of the player's transitions.
+
+use std::sync::{Arc, LazyLock};
+
+use locksim_analysis::Run;
+use locksim_params::Resolved;
+use locksim_test_support::seeded;
+use locksim_view::diagram::Scene;
+use locksim_view::diagram::live::{LivePause, stand_in};
+use locksim_view::player::Input::{self, *};
+use locksim_view::player::{Phase, Player, Viewing};
+use proptest::prelude::*;
+use proptest::sample::select;
+
+static LIVE: LazyLock<Arc<LivePause>> = LazyLock::new(|| {
+    let run = Run::of(&stand_in(&Resolved::default()));
+    LivePause::new(&run).expect("the default run has a pause").into()
+});
+
+/// Returns the inputs of a live pause that the reader ends after one second.
+fn short_pause() -> Vec<Input> {
+    let ready = RunReady { from: 300.0, is_early: true };
+    vec![PauseClient, StandInReady(LIVE.clone()), Advance(1_000.0), ResumeClient, ready]
+}
+
+/// Returns the commands that are about the run in the URL.
+fn commands() -> Vec<Input> {
+    let verdict = Scene::new(Resolved::default()).verdict.into();
+    vec![ChangeRun, ShowWholeRun, ShowVerdict(verdict), Seek(50.0), Play(50.0), Stop, CancelPause]
+}
+
+fn after(player: &Player, inputs: &[Input]) -> Player {
+    let step = |player: Player, input: &Input| player.after(input.clone()).unwrap_or(player);
+    inputs.iter().fold(player.clone(), step)
+}
+
+/// Presses, changes, Back, frames and finished simulations. A pause needs several inputs in a row,
+/// so those are more likely.
+fn any_input() -> impl Strategy<Value = Input> {
+    prop_oneof![
+        10 => select(short_pause()),
+        1 => select(commands()),
+        1 => Just(EndReservation),
+        1 => (0.0..2.0 * LIVE.duration_ms).prop_map(Advance),
+    ]
+}
+
+proptest! {
+    #![proptest_config(seeded(2_000))]
+
+    #[test]
+    fn any_inputs_leave_a_valid_phase(inputs in prop::collection::vec(any_input(), 0..60)) {
+        let (mut player, mut reserved_entries) = (Player::default(), 0);
+        for input in inputs {
+            let Some(next) = player.after(input.clone()) else { continue };
+            match input {
+                PauseClient => reserved_entries += 1,
+                EndReservation => reserved_entries -= 1,
+                ChangeRun => prop_assert_eq!((next.viewing(), next.horizon()), (Viewing::Unplayed, None)),
+                Advance(_) => prop_assert!(player.is_playing()),
+                StandInReady(_) | RunReady { .. } => prop_assert!(player.is_live() && next.is_playing()),
+                _ => {}
+            }
+            prop_assert_eq!(next.is_live() && !player.is_live(), matches!(input, PauseClient));
+            player = next;
+            // The page goes back from an entry that no edit has taken.
+            if player.has_unused_entry() {
+                (player, reserved_entries) = (after(&player, &[EndReservation]), reserved_entries - 1);
+            }
+            match player.phase() {
+                Phase::Preparing | Phase::Paused(..) => prop_assert_eq!(reserved_entries, 1),
+                Phase::Resuming(..) => prop_assert_eq!(player.viewing(), Viewing::Played),
+                _ => prop_assert_eq!(reserved_entries, 0),
+            }
+            prop_assert!(!player.is_live() || player.elapsed() <= Some(LIVE.duration_ms));
+            // No phase is a dead end.
+            prop_assert_eq!(after(&player, &short_pause()).viewing(), Viewing::ResumedEarly);
+        }
+    }
+}
+
+#[test]
+fn any_command_cancels_a_pause_and_its_simulations_are_then_ignored() {
+    let pause = short_pause();
+    for (done, rest) in (1..pause.len()).map(|count| pause.split_at(count)) {
+        for command in commands() {
+            let canceled = after(&after(&Player::default(), done), &[command]);
+            assert!(canceled.has_unused_entry(), "{canceled:?}");
+            let stopped = after(&canceled, &[Stop]);
+            assert_eq!(after(&stopped, rest), stopped);
+        }
+    }
+}
+
+#[test]
+fn back_cancels_a_pause_but_the_edit_of_its_own_press_does_not() {
+    let paused = after(&Player::default(), &short_pause()[..3]);
+    assert_eq!(after(&paused, &[EndReservation]), Player::default());
+    let resuming = after(&paused, &[ResumeClient, EndReservation]);
+    assert_eq!(*resuming.phase(), Phase::Resuming(LIVE.clone(), 1_000.0));
+}
+
+#[test]
+fn axis_of_a_pause_lasts_for_its_playback_and_an_early_resume_for_its_run() {
+    let resumed = after(&Player::default(), &short_pause());
+    assert_eq!(after(&resumed, &[Stop, Seek(0.0), Play(0.0)]).horizon(), Some(LIVE.horizon));
+    let replayed = after(&resumed, &[ShowWholeRun, Play(0.0)]);
+    assert_eq!((replayed.horizon(), replayed.viewing()), (None, Viewing::ResumedEarly));
+}
