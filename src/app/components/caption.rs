@@ -12,8 +12,8 @@ use super::next_button::{AlternativeButton, NextButton};
 use super::reason::Reason;
 use crate::app::browser;
 use crate::app::context::{
-    use_mode, use_navigator, use_pauser, use_playback, use_player, use_quiz, use_run, use_timeline,
-    use_url,
+    use_mode, use_navigator, use_next_step, use_pauser, use_playback, use_player, use_quiz,
+    use_run, use_timeline, use_url,
 };
 use crate::app::state::player::PlayerState;
 use crate::app::state::run::RunState;
@@ -57,6 +57,8 @@ pub fn Caption(
             .filter(|verdict| !verdict.steps.is_empty())
     });
     let reason = move || view! { <Reason verdict=explained /> };
+    let next_step = use_next_step();
+    let offer = Memo::new(move |_| next_step.offer());
     let has_buttons_last = untrack(|| url.is_compact_figure());
     view! {
         <div class="strip" data-tone=move || caption_tone(run, timeline).filter(|_| !is_neutral.get())>
@@ -66,8 +68,8 @@ pub fn Caption(
                 <p class="explanation">{explanation}</p>
             </div>
             {has_buttons_last.then(reason)}
-            <div class="actions"><Answers /><NextButton is_quiet /></div>
-            <AlternativeButton />
+            <div class="actions"><Answers /><NextButton offer is_quiet /></div>
+            <AlternativeButton offer />
             {(!has_buttons_last).then(reason)}
             {children.map(|children| children())}
         </div>

@@ -1,7 +1,7 @@
 //! The main button below the timeline, and the link to its alternative.
 
 use leptos::prelude::*;
-use locksim_check::next_step::{Action, ButtonLabel};
+use locksim_check::next_step::{Action, ButtonLabel, Offer};
 
 use crate::app::browser;
 use crate::app::context::{use_mode, use_next_step, use_run, use_url};
@@ -10,24 +10,27 @@ use crate::app::state::run::RunState;
 /// The main button. One element pauses, resumes, skips and leads on, so that it keeps the focus.
 #[component]
 pub fn NextButton(
+    offer: Memo<Offer>,
     /// Whether another button of the page is the prominent one.
     is_quiet: Signal<bool>,
 ) -> impl IntoView {
     let (url, run) = (use_url(), use_run());
     let (next_step, mode) = (use_next_step(), use_mode());
     run.enable_follow_ups(url.offers("next"));
-    let action = move || next_step.offer().main;
+    let action = move || offer.get().main;
     let label = label(run, action);
-    let is_reserved = move || url.is_compact_figure() && mode.get().is_in_playback();
+    // An effect that read the mode both directly and through the offer could miss its change.
+    let is_reserved = Memo::new(move |_| url.is_compact_figure() && mode.get().is_in_playback());
     Effect::new(move || next_step.replay_deferred());
     Effect::new(move || {
-        if (action().is_none() || is_reserved()) && browser::find("[data-id=next]:focus").is_some()
+        if (action().is_none() || is_reserved.get())
+            && browser::find("[data-id=next]:focus").is_some()
         {
             browser::focus("#simulator .play");
         }
     });
     let class = move || match action() {
-        _ if is_reserved() => "btn primary next-btn reserved",
+        _ if is_reserved.get() => "btn primary next-btn reserved",
         Some(action) if action.is_prominent() && !is_quiet.get() => "btn primary next-btn",
         Some(_) | None => "btn next-btn",
     };
@@ -41,9 +44,9 @@ pub fn NextButton(
 
 /// The link to the action that the main button does not have. The main button then takes over.
 #[component]
-pub fn AlternativeButton() -> impl IntoView {
+pub fn AlternativeButton(offer: Memo<Offer>) -> impl IntoView {
     let next_step = use_next_step();
-    let action = move || next_step.offer().alternative;
+    let action = move || offer.get().alternative;
     let label = label(use_run(), action);
     let on_click = move |_| {
         next_step.perform(untrack(action));
