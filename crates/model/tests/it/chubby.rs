@@ -168,3 +168,26 @@ fn reply_within_grace_period_reveals_session_state() {
     assert_eq!(write_results(&trace), [(A, true), (B, true)]);
     assert!(resumed > Time::ZERO);
 }
+
+#[test]
+fn chubby_blocks_sequencer_check_during_election() {
+    // A's write arrives at 4.9 s, while Chubby has no master.
+    let trace = run_query(
+        "service=chubby&scenario=custom&sequencer=checked&storage=fencing\
+         &faults=pause:A:work:4.3,failover:service:4.9",
+    );
+    let elected = first_event_time(&trace, |event| event.kind == EventKind::LeaderElected);
+    let decided =
+        first_event_time(&trace, |event| matches!(event.kind, EventKind::WriteAccepted { .. }));
+    assert_eq!(
+        first_event_time(&trace, |event| event.kind == EventKind::WriteBlocked { client: A }),
+        at_millis(4_900)
+    );
+    assert_eq!(decided, elected);
+    // The write waits for Chubby's reply even if its sender crashes in the meantime.
+    let dead = run_query(
+        "service=chubby&scenario=custom&clients=2&sequencer=checked&storage=fencing\
+         &faults=failover:service:0.59,crash:A:0.7,crash:B:0.7",
+    );
+    assert_eq!(write_results(&dead), [(A, true)]);
+}

@@ -178,3 +178,39 @@ fn client_aborts_when_lease_expires_by_its_own_clock() {
     );
     assert_eq!(abort_time("crash:B:0,back:A:1:60"), None);
 }
+
+#[test]
+fn fast_clock_slew_causes_lost_update() {
+    let query = "service=redis&scenario=clock-jump&clock=slew&lease=30&work=29";
+    assert_eq!(run_query(query).outcome.class(), OutcomeClass::Safe);
+    let fast = run_query(&[query, "&slew=83333"].concat());
+    assert_eq!(fast.outcome.class(), OutcomeClass::Corrupted);
+}
+
+#[test]
+fn slewing_affects_monotonic_clocks() {
+    for &service in FAST_EXPIRY_SESSION_SERVICES {
+        let crash = format!("service={}&scenario=custom&lease=30&renew=off", service.keyword());
+        let end = |more: &str| {
+            lock_end_time(
+                &run_query(&format!("{crash}{more}&faults=jump:service:0:60,crash:A:work")),
+                A,
+                LockEndReason::Expired,
+            )
+        };
+        let (stepped, slewed) = (end(""), end("&clock=slew&slew=83333"));
+        // The clock runs fast by one twelfth, so a 30 s lease expires 2.3 s early. The range allows
+        // for the time that the service takes to detect the expiry.
+        let early = stepped.since(slewed);
+        assert!((millis(1_900)..=millis(2_600)).contains(&early), "{service:?}: {early}");
+    }
+}
+
+#[test]
+fn delayed_request_shortens_shedlock_lease_only_without_database_time() {
+    let query = "service=shedlock&workload=cron&every=1h&lease=5&work=3&starts=0,6.1\
+                 &scenario=custom&faults=delay:A-service:0:6";
+    assert_eq!(first_acquisition(&run_query(query), B).0, at_millis(6_140));
+    let by_database = run_query(&format!("{query}&db-time=on"));
+    assert!(first_acquisition(&by_database, B).0 > at_millis(11_020));
+}

@@ -7,7 +7,7 @@ use locksim_params::{Keyword, Params, Scenario};
 use locksim_test_support::{
     A, B, FAST_EXPIRY_SESSION_SERVICES, at_millis, final_outcome, find_overlap, first_acquisition,
     first_event_time, has_event, lock_end_time, millis, run, run_query, seconds,
-    services_with_tokens, spans_of, write_results,
+    services_with_tokens, spans_of, write_results, writes,
 };
 
 use crate::support::grant_time;
@@ -177,4 +177,76 @@ fn stale_leader_without_quorum_does_not_renew_leases() {
         assert_eq!(find_overlap(&spans_of(&trace, SpanKind::LocalLease)), None, "{service:?}");
         assert!(lock_end_time(&trace, A, LockEndReason::Expired) > at_millis(5_000), "{service:?}");
     }
+}
+
+#[test]
+fn replica_keeps_lock_renewed_ten_seconds_earlier() {
+    let query = "service=redis&scenario=custom&lease=30&renew=on&work=25\
+                &faults=failover:service:work~20";
+    let trace = run_query(query);
+    assert_eq!(final_outcome(&trace), (Some(B), OutcomeClass::Safe));
+    assert_eq!(write_results(&trace), [(A, true), (B, true)]);
+    // Tokens do not decrease, and no valid write is rejected.
+    let trace = run_query(&[query, "&token=incr&storage=fencing"].concat());
+    let tokens = writes(&trace).into_iter().filter_map(|(write, _)| write.token);
+    assert_eq!(tokens.map(|token| token.to_string()).collect::<Vec<_>>(), ["33", "34"]);
+    assert_eq!((trace.outcome.accepted, trace.outcome.rejected), (2, 0));
+}
+
+#[test]
+fn failover_loses_changes_not_yet_replicated() {
+    // Client A acquires the lock at 0.02 s and releases it at 0.64 s.
+    let run = |lag: u32, failover: &str| {
+        run_query(&format!(
+            "service=redis&scenario=custom&lag={lag}&faults=failover:service:{failover}"
+        ))
+    };
+    let (replicated, missed) = (run(100, "0.121"), run(100, "0.119"));
+    assert!(!has_event(&replicated, |kind| matches!(
+        kind,
+        EventKind::LockEnded { reason: LockEndReason::StateLost, .. }
+    )));
+    assert_eq!(lock_end_time(&missed, A, LockEndReason::StateLost), at_millis(119));
+    // The replica can also miss a release. The lock then stays blocked until its lease expires.
+    let late = run(100, "0.7");
+    assert_eq!(
+        first_event_time(&late, |event| event.kind == EventKind::StaleLockRestored { client: A }),
+        at_millis(700)
+    );
+    assert_eq!(lock_end_time(&late, A, LockEndReason::Expired), at_millis(5_021));
+    assert!(first_acquisition(&late, B).0 > at_millis(5_000));
+}
+
+#[test]
+fn zookeeper_clients_detect_leader_loss() {
+    let trace = run_query("service=zookeeper&scenario=custom&work=4&faults=failover:service:1");
+    assert_eq!(
+        first_event_time(&trace, |event| event.kind == EventKind::SessionSuspended),
+        at_millis(1_020)
+    );
+    assert!(has_event(&trace, |kind| kind == EventKind::SessionResumed));
+    assert_eq!(write_results(&trace), [(A, true), (B, true)]);
+    // A client with `abort=on` aborts immediately.
+    let aborting =
+        run_query("service=zookeeper&scenario=custom&work=4&abort=on&faults=failover:service:1");
+    assert_eq!(write_results(&aborting), [(B, true)]);
+}
+
+#[test]
+fn server_crash_after_failover_keeps_its_own_downtime() {
+    let trace = run_query(
+        "service=redis&scenario=custom&work=4\
+         &faults=crash:redis1:1:10,failover:service:2,crash:redis1:5:20",
+    );
+    let up = trace.events.iter().filter(|event| event.kind == EventKind::ServerUp);
+    let up: Vec<_> = up.map(|event| event.at).collect();
+    assert!(!up.contains(&at_millis(11_000)), "{up:?}");
+}
+
+#[test]
+fn key_expires_on_new_primary_while_old_primary_accepts_renewals() {
+    let trace = run_query(
+        "service=redis&renew=on&lease=1h&interval=25m&work=2h&scenario=custom&faults=split:A:10",
+    );
+    assert!(first_acquisition(&trace, B).0 < at_millis(3_602_000));
 }

@@ -8,7 +8,7 @@ use locksim_params::Keyword;
 use locksim_test_support::{
     A, B, FAST_EXPIRY_SERVICES, FAST_EXPIRY_SESSION_SERVICES, SimulatedRun, at_millis,
     final_outcome, find_overlap, first_acquisition, first_event_time, has_event, lock_end_time,
-    run_query, services_with_tokens, spans_of, write_results,
+    run_query, seconds, services_with_tokens, spans_of, write_results,
 };
 
 use crate::support::{event_time, grant_time};
@@ -222,4 +222,27 @@ fn replica_replaces_crashed_primary() {
     );
     assert_eq!(trace.outcome.waiting, []);
     assert_eq!(trace.outcome.waits.len(), 2, "{:?}", trace.outcome.waits);
+}
+
+#[test]
+fn requeued_client_does_not_cause_lease_overlap() {
+    for service in ["etcd", "chubby"] {
+        let trace = run_query(&format!(
+            "service={service}&scenario=custom&work=6&faults=failover:service:0,pause:A:0.1:8"
+        ));
+        assert!(
+            trace.outcome.lease_overlap.is_zero(),
+            "{service}: {}",
+            trace.outcome.lease_overlap
+        );
+    }
+}
+
+#[test]
+fn blind_renewal_of_another_clients_lock_causes_overlap() {
+    let query = "service=redis&renew=on&pause=5.2&work=3&storage=conditional";
+    let checked = run_query(query);
+    assert!(checked.outcome.lease_overlap.is_zero());
+    let blind = run_query(&[query, "&extend=blind"].concat());
+    assert!(blind.outcome.lease_overlap > seconds(1), "{}", blind.outcome.lease_overlap);
 }

@@ -130,3 +130,9 @@ fn faults_on_same_message_accumulate() {
     let lost = run_query(&[query, ",lose:A-storage:0"].concat());
     assert_eq!(write_results(&lost), [(B, true)]);
 }
+
+#[test]
+fn delayed_write_within_renewed_lease_is_safe() {
+    let trace = run_query("service=zookeeper&scenario=delay&lease=40&pause=12&work=40");
+    assert_eq!(trace.outcome.class(), OutcomeClass::Safe);
+}

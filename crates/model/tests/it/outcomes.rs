@@ -11,8 +11,8 @@ use locksim_model::{
 use locksim_params::{Keyword, Params, Scenario};
 use locksim_test_support::{
     A, B, FAST_EXPIRY_SERVICES, FAST_EXPIRY_SESSION_SERVICES, at_millis, final_outcome,
-    first_acquisition, first_event_time, lock_end_time, millis, run, seconds, services_with_tokens,
-    write_results, writes,
+    first_acquisition, first_event_time, lock_end_time, millis, run, run_query, seconds,
+    services_with_tokens, write_results, writes,
 };
 
 use crate::support::{grant_time, services_and_policies};
@@ -389,4 +389,17 @@ fn outcome_class_is_most_severe_result() {
         assert_eq!(outcome.class(), class, "{outcome:?}");
     }
     assert!(OutcomeClass::ALL.is_sorted());
+}
+
+#[test]
+fn conditional_write_protects_work_that_outlasts_lease() {
+    let checked = run_query("service=redis&work=7&scenario=normal&storage=conditional");
+    assert_eq!(checked.outcome.class(), OutcomeClass::Protected);
+}
+
+#[test]
+fn late_write_after_fresh_read_is_only_at_risk() {
+    // Client A writes late, but it reads B's data first.
+    let late = run_query("scenario=custom&faults=pause:A:0.03:8");
+    assert_eq!((late.outcome.overwritten, late.outcome.class()), (1, OutcomeClass::AtRisk));
 }

@@ -238,3 +238,38 @@ fn single_clock_jump_causes_lease_overlap() {
     assert_eq!(write_results(&trace), [(A, true), (B, true)]);
     assert_eq!((trace.outcome.lost_updates, trace.outcome.late_accepted), (1, 0));
 }
+
+#[test]
+fn jitter_does_not_starve_redlock_clients() {
+    for (jitter, max_wait) in [(20, millis(100)), (50, millis(150))] {
+        for seed in 0..100 {
+            let query = format!("service=redlock&scenario=normal&jitter={jitter}&seed={seed}");
+            let trace = run_query(&query);
+            assert_eq!(final_outcome(&trace), (Some(B), OutcomeClass::Safe), "{query}");
+            assert!(
+                first_acquisition(&trace, A).0 < at_millis(0) + max_wait,
+                "{query}: {}",
+                first_acquisition(&trace, A).0
+            );
+        }
+    }
+}
+
+#[test]
+fn five_redlock_clients_finish_promptly() {
+    let trace = run_query("service=redlock&scenario=pause&clients=5&nodes=7&jitter=50");
+    assert_eq!((trace.outcome.accepted, trace.outcome.waiting.len()), (5, 0));
+    assert!(trace.end < at_millis(20_000), "{}", trace.end);
+}
+
+#[test]
+fn delayed_restart_applies_to_custom_faults() {
+    let query = "service=redlock&scenario=custom\
+                &faults=partition:A-redis4:0,partition:A-redis5:0,crash:redis3:acquired:0.1";
+    assert_eq!(run_query(query).outcome.class(), OutcomeClass::Corrupted);
+    let delayed = run_query(&[query, "&restart=delayed"].concat());
+    assert_eq!(delayed.outcome.class(), OutcomeClass::Safe);
+    assert!(
+        has_event(&delayed, |kind| kind == EventKind::ServerDown { downtime: Some(seconds(6)) })
+    );
+}

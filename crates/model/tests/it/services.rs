@@ -4,10 +4,11 @@ use locksim_model::event::{AbortReason, LockEndReason};
 use locksim_model::{
     Duration, Event, EventKind, OutcomeClass, ServiceKind, StorageCheckKind, Time,
 };
-use locksim_params::{Params, RenewalChoice, Scenario};
+use locksim_params::{Keyword, Params, RenewalChoice, Scenario};
 use locksim_test_support::{
     A, B, FAST_EXPIRY_SERVICES, at_millis, first_acquisition, first_event_time, lock_end_time,
-    millis, run, seconds, services_with_lock_values, services_with_tokens, write_results, writes,
+    millis, run, run_query, seconds, services_with_lock_values, services_with_tokens,
+    write_results, writes,
 };
 
 use crate::support::grant_time;
@@ -232,5 +233,44 @@ fn holder_has_one_renewal_in_flight_on_slow_network() {
             let too_soon = times[1..].windows(2).find(|pair| pair[1].since(pair[0]) < latency * 2);
             assert_eq!(too_soon, None, "{service:?} {client}");
         }
+    }
+}
+
+#[test]
+fn resumed_zookeeper_client_does_not_renew_immediately() {
+    // The session expires 0.37 s after the client resumes, and reconnecting takes up to a second.
+    let lost = (0..300).filter(|seed| {
+        let query = format!("service=zookeeper&renew=on&work=4&pause=5.3&seed={seed}");
+        run_query(&query).outcome.class() != OutcomeClass::Safe
+    });
+    let lost = lost.count();
+    // The expected count is 195 of 300. A deviation of more than 25 has a probability of 0.3%.
+    assert!((170..=220).contains(&lost), "{lost} of 300");
+}
+
+#[test]
+fn overrun_loses_data_only_without_renewal() {
+    for &service in ServiceKind::ALL {
+        let trace = run_query(&format!("service={}&scenario=overrun", service.keyword()));
+        let expected = match service {
+            ServiceKind::Etcd
+            | ServiceKind::ZooKeeper
+            | ServiceKind::Chubby
+            | ServiceKind::Kubernetes
+            | ServiceKind::Postgres
+            | ServiceKind::Consul => OutcomeClass::Safe,
+            ServiceKind::Redis | ServiceKind::Redlock | ServiceKind::ShedLock => {
+                OutcomeClass::Corrupted
+            }
+        };
+        assert_eq!(trace.outcome.class(), expected, "{service:?}");
+        // In the `delay` scenario, renewals stop at the write. Otherwise the holder would keep the
+        // lock until the write is acknowledged.
+        let delayed = run_query(&format!("service={}&scenario=delay&pause=60", service.keyword()));
+        assert_eq!(
+            delayed.outcome.class() == OutcomeClass::Corrupted,
+            service != ServiceKind::Postgres,
+            "{service:?}"
+        );
     }
 }
