@@ -54,13 +54,3 @@ pub fn assert_phrases(text: &str, phrases: &[&str], wrong: &[&str]) {
         assert!(!text.contains(phrase), "“{phrase}” in {text}");
     }
 }
-
-/// Applies [`assert_phrases`] to the verdict on a run.
-#[track_caller]
-pub fn assert_explains(query: &str, phrases: &[&str], wrong: &[&str]) {
-    assert_phrases(
-        &verdict_of(&Run::of(&locksim_test_support::resolve_query(query))).to_string(),
-        phrases,
-        wrong,
-    );
-}

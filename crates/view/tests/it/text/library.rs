@@ -1,8 +1,10 @@
 //! Tests of the client code and the caveats that are shown for a library.
 
-use locksim_test_support::parse_query;
-use locksim_view::text::library::library_config;
+use locksim_test_support::{parse_query, run_query};
+use locksim_view::text::library::{child_process_caveat, library_config, validation_error};
 use locksim_view::text::limits::caveats;
+
+use crate::support::{assert_phrases, verdict_text};
 
 #[test]
 fn snippet_substitutes_custom_values() {
@@ -51,4 +53,34 @@ fn caveats_mention_replication_if_storage_uses_transactions() {
         caveats(parse_query(query).run().setup())
             .any(|it| it.contains("assumes synchronous replication"))
     );
+}
+
+#[test]
+fn shedlock_renewal_requires_the_minimum_lease_of_its_keep_alive_provider() {
+    let query = "service=shedlock&workload=leader&scenario=hang&lease=10";
+    let error = validation_error(parse_query(query).run()).expect("the lease is too short");
+    assert_phrases(&error, &["KeepAliveLockProvider’s minimum (30 s)"], &[]);
+}
+
+fn verdict_with_faults(settings: &str, faults: &str) -> String {
+    verdict_text(&run_query(&format!("{settings}&scenario=custom&faults={faults}")))
+}
+
+#[test]
+fn crash_or_pause_of_supervising_tool_warns_about_child_process() {
+    for tool in ["service=consul&workload=leader&lease=15", "library=patroni"] {
+        let caveat = child_process_caveat(&parse_query(tool).params).expect(tool);
+        for fault in ["crash:A:9", "pause:A:9:60"] {
+            assert_phrases(&verdict_with_faults(tool, fault), &[caveat], &[]);
+        }
+        assert!(!verdict_with_faults(tool, "partition:A-service:9:60").contains(caveat), "{tool}");
+    }
+}
+
+#[test]
+fn limits_and_article_share_warning_about_consul_lock() {
+    let consul = parse_query("service=consul");
+    let caveat = child_process_caveat(&consul.params).expect("Consul should have a caveat");
+    assert!(caveats(consul.run().setup()).any(|other| other == caveat));
+    assert_phrases(include_str!("../../../src/course/chapters/leaders.html"), &[caveat], &[]);
 }

@@ -3,14 +3,15 @@
 use locksim_analysis::annotation::{Annotation, FaultAnnotation, ResumeState};
 use locksim_analysis::{Run, annotate};
 use locksim_model::{EventKind, ServiceKind};
-use locksim_params::Query;
+use locksim_params::{Keyword, Query};
 use locksim_test_support::{
-    any_setups, custom_setups, run, run_query, sample, seeded, sweep, update_setups,
+    any_setups, custom_setups, resolve_query, run, run_query, sample, seeded, sweep, update_setups,
 };
-use locksim_view::text::{NarrationStyle, describe_event, step_log};
+use locksim_view::diagram::Story;
+use locksim_view::text::{NarrationStyle, describe_event, log_text, step_log};
 use proptest::prelude::*;
 
-use crate::support::{Analyze as _, verdict_text};
+use crate::support::{Analyze as _, assert_phrases, verdict_of, verdict_text};
 
 #[test]
 fn resume_event_has_log_text_and_caption() {
@@ -44,37 +45,123 @@ fn log_has_one_line_per_step() {
 }
 
 #[test]
-fn log_names_delayed_or_lost_message() {
-    for (query, expected) in [
-        ("faults=lose:A-service:0", "A’s lock request is lost in transit."),
-        ("faults=lose:service-A:0", "The reply granting A the lock is lost in transit."),
-        ("faults=delay:service-B:0:2", "The reply to B’s lock request is delayed by 2 s."),
-        ("work=3&faults=lose:A-service:1", "A’s renewal is lost in transit."),
-        ("faults=lose:A-service:write", "A’s release is lost in transit."),
-        ("faults=lose:A-storage:0", "A’s write is lost in transit."),
-        ("faults=lose:storage-A:0", "The reply to A’s read is lost in transit."),
-        (
-            "service=redlock&faults=lose:A-redis2:0",
-            "A’s lock request to redis 2 is lost in transit.",
-        ),
-        (
-            "service=redlock&faults=lose:service-A:0",
-            "The reply from each server to A’s lock request is lost in transit.",
-        ),
-    ] {
-        let trace = run_query(&["scenario=custom&", query].concat());
-        let lines: Vec<String> =
-            step_log(&trace.analyzed()).into_iter().map(|line| line.text).collect();
-        assert!(lines.iter().any(|line| line == expected), "{query}: {lines:#?}");
-    }
-}
-
-#[test]
 fn log_omits_key_deletions_for_failed_redlock_requests_after_retry() {
     let query = "service=redlock&scenario=custom&lease=6&check=on&retry-work=on&work=5.52&clients=3&jitter=182&seed=3791017743";
     let lines = step_log(&run_query(query).analyzed());
     let deleted = lines.iter().filter(|line| line.text.contains("deletes")).count();
     assert!(deleted <= 9 * 5, "{deleted} deletions in nine attempts on five servers");
+}
+
+fn lines(query: &str) -> Vec<String> {
+    step_log(&run_query(query).analyzed()).into_iter().map(|line| line.text).collect()
+}
+
+#[test]
+fn repeated_attempts_collapse_to_one_line_even_if_granted() {
+    for (query, expected) in [
+        (
+            "service=redis&latency=5000&lease=0.5",
+            "Client A was granted the lock, but learns of it only after the lease has expired, so A \
+             does not use it. This happens 58 times.",
+        ),
+        (
+            "service=redlock&latency=300&lease=0.5",
+            "Client A was granted the lock, but learns of it only after the lease has expired, so A \
+             does not use it. This happens 343 times.",
+        ),
+        (
+            "service=redis",
+            "B’s request is denied because the lock is already held. This happens 18 times.",
+        ),
+        (
+            "service=redlock",
+            "Client B locks 0 of 5 servers. That is not a majority, so B releases any keys it set. This happens 18 times.",
+        ),
+    ] {
+        let lines = lines(query);
+        assert!(lines.iter().any(|line| line == expected), "{query}: {lines:#?}");
+        assert!(lines.len() < 25, "{query}: {lines:#?}");
+    }
+    // The log has one line per client and per reason for failing to acquire the lock.
+    assert_eq!(lines("service=redis&latency=5000&lease=0.5").len(), 5);
+}
+
+#[test]
+fn repeated_renewals_collapse_to_one_line() {
+    let lines = lines("renew=on&pause=3&work=20");
+    let expected = "Client A renews its 5 s lease. By its own clock, the lease is now valid until \
+                    8.33 s. Another 11 renewals extend it to 26.663 s.";
+    assert_eq!(lines.iter().filter(|line| line.contains("renews its")).count(), 2, "{lines:#?}");
+    assert!(lines.iter().any(|line| line == expected), "{lines:#?}");
+}
+
+#[test]
+fn repeatedly_late_renewals_collapse_to_one_line() {
+    let lines = lines("scenario=normal&renew=on&work=75&latency=1570");
+    let expected = "Client A renews its 5 s lease. By its own clock, the lease is now valid until \
+                    8.14 s. Another 24 renewals extend it to 83.5 s, but not always in time.";
+    assert!(lines.iter().any(|line| line == expected), "{lines:#?}");
+    assert!(lines.len() < 35, "{lines:#?}");
+}
+
+#[test]
+fn repeated_disconnections_collapse_to_few_lines() {
+    let partitions = "service=zookeeper&scenario=custom&work=30&renew=on&faults=partition:A-service:2:4,\
+                partition:A-service:9:3.6,partition:A-service:15:3.6,partition:A-service:22:20";
+    let session_lines: Vec<String> = lines(partitions)
+        .into_iter()
+        .filter(|line| {
+            ["disconnected", "reconnects", "lock is lost"].iter().any(|part| line.contains(part))
+        })
+        .collect();
+    let in_doubt = "Client A is disconnected from ZooKeeper. Its library cannot tell whether it \
+                    still holds the lock, and tries to reconnect.";
+    let first = [in_doubt, " This happens 4 times."].concat();
+    let (reconnected, lost) = (
+        "Client A reconnects to ZooKeeper.",
+        "A’s library times out and assumes the lock is lost. Client A does not check for this.",
+    );
+    assert_eq!(session_lines, [&first, reconnected, in_doubt, lost]);
+    // In this run, every reply arrives slightly too late.
+    let slow = "service=zookeeper&scenario=normal&renew=on&clients=3&latency=1667&work=167.5";
+    assert!(lines(slow).len() < 50);
+}
+
+#[test]
+fn log_summarizes_day_of_missed_jobs() {
+    let query =
+        "service=redis&workload=cron&every=10m&lease=24h&scenario=custom&faults=crash:A:0.2";
+    let log = log_text(&run_query(query).analyzed());
+    assert!(
+        log.contains("Jobs 3 to 144 run the same way as job 2.") && log.lines().count() < 40,
+        "{log}"
+    );
+}
+
+#[test]
+fn log_columns_align_for_every_service() {
+    for service in ServiceKind::KEYWORDS {
+        let run = run_query(&format!("service={service}")).analyzed();
+        let (text, steps) = (log_text(&run), step_log(&run));
+        let starts: Vec<usize> =
+            text.lines().zip(&steps).map(|(line, step)| line.len() - step.text.len()).collect();
+        assert!(starts.iter().all(|start| *start == starts[0]), "{text}");
+    }
+}
+
+#[test]
+fn partitioned_holder_writes_only_after_its_stated_work() {
+    let run = Run::of(&resolve_query("library=redisson&work=1h&scenario=partition&pause=10"));
+    assert_phrases(&log_text(&run), &["1 h", "A sends its write"], &[]);
+    assert_eq!(run.first_attempts[0].work_duration(), Some(run.params().work));
+    assert_phrases(&verdict_of(&run).to_string(), &["[safe]"], &[]);
+}
+
+#[test]
+fn retry_has_caption() {
+    let run = Run::of(&run_query("storage=fencing&retry-work=on").resolved);
+    let story = Story::new(&run);
+    assert!(story.keyframes.iter().any(|keyframe| keyframe.caption == "Client A retries."));
 }
 
 proptest! {

@@ -1,25 +1,22 @@
 //! Tests of the text that describes a run.
+//!
+//! A test that is only a query and phrases is a row in the folder `cases`: see [`cases`].
 
 mod assumptions;
+mod cases;
 mod causes;
+mod claims;
 mod comparison;
-mod corner_cases;
 mod downtime;
 mod editor;
-mod explanations;
-mod failure_modes;
 mod goldens;
 mod library;
 mod limits;
 mod log;
 mod menus;
 mod notes;
-mod reported_verdicts;
 mod search;
-mod sentences;
+mod settings;
 mod stated_settings;
 mod summary;
 mod table;
-mod verdict;
-mod waits;
-mod wording;

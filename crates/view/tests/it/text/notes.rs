@@ -10,7 +10,7 @@ use locksim_view::text::assumption::describe_assumption;
 use locksim_view::text::{log_text, verdict};
 
 use crate::support::menus::menu_runs;
-use crate::support::{assert_explains, assert_phrases, verdict_of};
+use crate::support::{assert_phrases, verdict_of};
 
 fn random_runs() -> impl Iterator<Item = Run> {
     sample(any_setups()).take(sweep::input_count(5_000)).map(|params| Run::of(&params.resolve()))
@@ -90,38 +90,4 @@ fn overwriting_leaders_have_two_notes_and_a_log_that_reports_each_loss() {
     let run = Run::of(Query::parse(query).0.run());
     assert!(verdict_of(&run).notes.len() <= 2, "{}", verdict_of(&run));
     assert_phrases(&log_text(&run), &["3 more updates, and in each, another write is lost"], &[]);
-}
-
-#[test]
-fn outcome_that_no_real_client_reaches_is_not_called_safe() {
-    let verdict =
-        verdict_of(&Run::of(&resolve_query("library=client-go&latency=3000&scenario=normal")));
-    assert_eq!(verdict.tone, None);
-    assert_phrases(&verdict.to_string(), &["but a real client would time out.", "assumes"], &[]);
-}
-
-#[test]
-fn consul_without_a_lock_delay_is_an_assumption() {
-    assert_explains(
-        "service=consul&lease=10&lock-delay=0&scenario=crash",
-        &["waiting 19.8 s", "assumes", "Go client does not send a zero", "15 s"],
-        &[],
-    );
-    assert_explains("service=consul&lease=10&lock-delay=0&scenario=normal", &[], &["assumes"]);
-}
-
-#[test]
-fn abort_in_the_example_client_is_an_assumption() {
-    for library in ["curator", "redis-py&lease=30&renew=on", "redsync&renew=on&tries=unlimited"] {
-        assert_explains(
-            &format!("library={library}&work=100&scenario=partition&pause=90&abort=off"),
-            &["assumes that the holder’s own code stops", "The library does not stop it."],
-            &["With Curator"],
-        );
-    }
-}
-
-#[test]
-fn restart_is_not_mentioned_if_the_lease_expires_during_the_outage_anyway() {
-    assert_explains("library=redsync&scenario=outage&pause=20", &[], &["restart"]);
 }

@@ -1,17 +1,14 @@
 //! Tests that each setting in the summary is the one with which the run is simulated.
 
-use locksim_analysis::Run;
 use locksim_model::protocol::{Protocol, ReleaseMode, RenewMode};
 use locksim_model::{
     AbortPolicy, Backoff, ClientSetup, Duration, JobTrigger, RenewalPolicy, Service, Setup,
     StorageCheck, Workload,
 };
-use locksim_params::{PauseMeaning, Resolved, changed_options, schema::name};
-use locksim_test_support::{A, B, any_setups, resolve_query, sample, sweep};
+use locksim_params::{PauseMeaning, changed_options, schema::name};
+use locksim_test_support::{A, B, any_setups, sample, sweep};
 use locksim_view::text::settings::describe_setting;
-use locksim_view::text::{describe_non_defaults, format_exact, format_instant, run_summary};
-
-use crate::support::assert_phrases;
+use locksim_view::text::{describe_non_defaults, format_exact, format_instant};
 
 /// Returns whether `sentence`, which is about the URL parameter `key`, is true of `setup`.
 fn is_true(key: &str, sentence: &str, setup: &Setup) -> bool {
@@ -100,10 +97,6 @@ fn simulated_pause(meaning: PauseMeaning, setup: &Setup) -> Duration {
     }
 }
 
-fn summary(run: &Resolved) -> String {
-    run_summary(&Run::of(run)).replace('\u{a0}', " ")
-}
-
 #[test]
 fn each_setting_in_the_summary_is_the_one_that_the_setup_has() {
     let mut hits = 0;
@@ -128,45 +121,4 @@ fn each_setting_in_the_summary_is_the_one_that_the_setup_has() {
         }
     }
     assert!(hits > sweep::min_hits(40_000), "{hits}");
-}
-
-#[track_caller]
-fn assert_summary(query: &str, phrases: &[&str], wrong: &[&str]) {
-    assert_phrases(&summary(&resolve_query(query)), phrases, wrong);
-}
-
-#[test]
-fn stated_work_in_a_partition_applies_to_client_a() {
-    assert_summary(
-        "library=redis-py&lease=30&work=100&renew=off&scenario=partition",
-        &["Holders do not renew", "The work takes 100 s"],
-        &["throughout", "tries to renew"],
-    );
-}
-
-#[test]
-fn client_a_works_throughout_a_partition_without_renewals() {
-    assert_summary("scenario=partition&renew=off", &["works throughout.", "do not renew"], &[]);
-}
-
-#[test]
-fn work_in_an_overrun_is_that_of_the_other_clients() {
-    assert_summary(
-        "service=redis&scenario=overrun&work=20",
-        &["A works for 8 s", "Other clients work for 20 s"],
-        &["The work takes"],
-    );
-}
-
-#[test]
-fn late_timer_has_the_start_that_is_used() {
-    assert_summary("workload=cron&scenario=late&starts=0,9&pause=2", &["B at 2 s"], &["9 s"]);
-}
-
-#[test]
-fn summary_names_the_service_once() {
-    for scenario in ["outage", "partition", "custom&faults=outage:service:1:2"] {
-        let text = summary(&resolve_query(&format!("service=etcd&scenario={scenario}")));
-        assert_eq!(text.matches("etcd").count(), 1, "{text}");
-    }
 }

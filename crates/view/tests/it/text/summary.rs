@@ -1,4 +1,5 @@
-//! Tests that the summary sentence mentions every setting that affects a run.
+//! Tests that the summary sentence mentions every setting that affects a run, and that the alt
+//! text stays short.
 
 use locksim_analysis::Run;
 use locksim_analysis::assumption::Assumption;
@@ -8,6 +9,7 @@ use locksim_params::library::LibraryId;
 use locksim_params::presets::{ChoiceTracker, UserChoice};
 use locksim_params::{KEYS, Key, Params, Query, Scenario, schema};
 use locksim_test_support::{any_setups, query_string, run, run_query, sample, sweep};
+use locksim_view::diagram::Scene;
 use locksim_view::text::run_summary;
 use proptest::prelude::*;
 
@@ -75,26 +77,6 @@ fn summary_mentions_every_changed_setting_that_user_did_not_enter() {
                 assert!(entered.contains(key) || is_in_summary(params, key), "{name} in {printed}");
             }
         }
-    }
-}
-
-#[test]
-fn summary_names_causes_from_verdict() {
-    for (query, expected) in [
-        (
-            "service=postgres&scenario=normal&pool=transaction",
-            "PgBouncer uses transaction pooling.",
-        ),
-        ("service=redlock&scenario=clock-jump", "A can reach only three of five servers."),
-        (
-            "scenario=custom&faults=delay:A-storage:write:8",
-            "With etcd, A’s write is delayed by 8 s.",
-        ),
-        ("scenario=custom&faults=crash:B:1,hang:A:0.3:2", "B crashes and A’s work hangs for 2 s."),
-        ("workload=cron&scenario=normal&starts=0,3", "B at 3 s"),
-    ] {
-        let text = summary(Query::parse(query).0.params);
-        assert!(text.contains(expected), "{text}");
     }
 }
 
@@ -174,6 +156,18 @@ fn summary_shows_settings_implied_by_scenario() {
             assert!(sentence.contains(expected), "{}: {sentence}", query_string(&params));
         }
     }
-    let jump = run_summary(&run_query("service=redlock&scenario=clock-jump").analyzed());
-    assert!(jump.ends_with("A can reach only three of five servers."), "{jump}");
+}
+
+#[test]
+fn summary_reports_work_and_pause_separately_with_non_breaking_spaces() {
+    let run =
+        Run::of(&run_query("scenario=custom&client-a=works&pause=20&faults=pause:A:1:8").resolved);
+    assert!(run_summary(&run).contains("A works for 20\u{a0}s and pauses for 8\u{a0}s"));
+}
+
+#[test]
+fn alt_text_length_is_bounded() {
+    let long = "service=redlock&nodes=3&clients=5&retry=50&lease=0.5&latency=100&jitter=200";
+    let alt_text = Scene::new(run_query(long).resolved).alt_text();
+    assert!(alt_text.len() < 5_000, "{} bytes", alt_text.len());
 }

@@ -1,33 +1,11 @@
-//! Tests of the wording and formatting of summaries, settings, verdicts and the step log.
+//! Tests of how a setting is described, and how its value is formatted and entered.
 
 use locksim_model::{ServiceKind, WorkloadKind};
 use locksim_params::schema::{LEASE, RENEW, WORK};
-use locksim_params::{KEYS, Key, Keyword, Params, Query, Resolved, Value, ValueKind};
-use locksim_test_support::{millis, run_query};
+use locksim_params::{KEYS, Key, Params, Query, Resolved, Value, ValueKind};
+use locksim_test_support::millis;
 use locksim_view::text::settings::describe_setting;
-use locksim_view::text::{format_approx, format_duration, format_exact, log_text, run_summary};
-
-use crate::support::{Analyze as _, verdict_text};
-
-fn summary(query: &str) -> String {
-    run_summary(&run_query(query).analyzed()).replace('\u{a0}', " ")
-}
-
-#[test]
-fn summary_states_scenario_then_lease() {
-    assert!(summary("").contains("A pauses for 8 s. The lease is 5 s."));
-    assert!(summary("scenario=failover").contains("the lock server fails. The lease is 5 s."));
-    assert!(summary("scenario=outage").contains("the service is down for 8 s. The lease is 5 s."));
-    assert!(summary("service=redis&lease=none").contains("for 8 s. The lock never expires."));
-}
-
-#[test]
-fn summary_reports_granted_lease() {
-    assert!(
-        summary("service=consul&lease=2")
-            .contains("The lease is 2 s (Consul rejects this TTL, so the run uses 10 s).")
-    );
-}
+use locksim_view::text::{format_approx, format_duration, format_exact, renewal_description};
 
 #[test]
 fn duration_format_is_consistent_and_parses_back() {
@@ -49,6 +27,13 @@ fn duration_format_is_consistent_and_parses_back() {
         assert_eq!(forms.map(|it| it.replace('\u{a0}', " ")), [expected; 4]);
         assert_eq!(kind.parse_user_input(&field), Ok(Value::Duration(duration)));
     }
+}
+
+#[test]
+fn comma_is_decimal_separator_unless_ambiguous() {
+    let parse = |text| WORK.kind.parse_user_input(text).map(|value| WORK.kind.print(value));
+    assert_eq!(["2,5", "0,250"].map(parse), [Ok("2.5".into()), Ok("0.25".into())]);
+    assert_eq!(parse("12,000"), Err("“12,000” is ambiguous. Enter 12 or 12000.".into()));
 }
 
 /// Returns a run whose service and workload allow `key` to have `value`.
@@ -88,26 +73,7 @@ fn each_option_value_has_distinct_description() {
 }
 
 #[test]
-fn verdict_describes_run_even_without_faults() {
-    assert!(
-        verdict_text(&run_query("workload=leader&scenario=normal"))
-            .starts_with("Client A remains leader. A’s library renews")
-    );
-}
-
-#[test]
-fn log_columns_align_for_every_service() {
-    for service in ServiceKind::KEYWORDS {
-        let run = run_query(&format!("service={service}")).analyzed();
-        let (text, steps) = (log_text(&run), locksim_view::text::step_log(&run));
-        let starts: Vec<usize> =
-            text.lines().zip(&steps).map(|(line, it)| line.len() - it.text.len()).collect();
-        assert!(starts.iter().all(|start| *start == starts[0]), "{text}");
-    }
-}
-
-#[test]
-fn pause_of_another_client_is_not_why_the_lease_expired() {
-    let query = "library=laravel&every=1h&once=on&work=70m&lease=65m&scenario=custom&faults=pause:B:3599:360";
-    assert!(!verdict_text(&run_query(query)).contains("paused client"));
+fn delay_scenario_says_why_renewals_stop_at_the_write() {
+    let description = renewal_description(Query::parse("scenario=delay").0.run());
+    assert!(description.contains("would keep the lock"), "{description}");
 }
