@@ -89,6 +89,7 @@ impl PartialEq for EventKinds {
 }
 
 /// An index of the repeated events in a trace.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct RepetitionIndex {
     is_repeat: Vec<bool>,
     /// The repetition that starts at each event.

@@ -30,7 +30,6 @@ pub use tenure::{
 pub use work::{ReadRole, WorkAnnotation};
 
 pub use super::repetition::Repetition;
-use super::repetition::RepetitionIndex;
 use super::run::{Overlap, Run};
 
 /// The maximum number of steps in the step log. Later steps are omitted.
@@ -88,8 +87,7 @@ pub fn annotate(run: &Run) -> Vec<AnnotatedEvent> {
     if run.is_client_view {
         return client_view::annotate(run);
     }
-    let (trace, repetitions, mut cursor) =
-        (&run.trace, RepetitionIndex::of(&run.trace), TraceCursor::new(run));
+    let (trace, repetitions, mut cursor) = (&run.trace, &run.repetitions, TraceCursor::new(run));
     let violation = run.first_violating_write().map(|write| write.event);
     let overlap = run.longest_work_overlap();
     let (mut annotated, mut steps) = (Vec::new(), omissions(run).len());

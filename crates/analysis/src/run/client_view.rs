@@ -7,6 +7,7 @@ use locksim_model::{ClientId, Duration, Event, EventKind, Outcome, Time, Trace};
 use locksim_params::{Params, Scenario};
 
 use super::{Run, StorageRead, events};
+use crate::repetition::RepetitionIndex;
 
 impl Run {
     /// Returns the run as client A's application code observes it, without other clients, faults,
@@ -74,6 +75,7 @@ impl Run {
             rejected_writes: Vec::new(),
             lease_overlap: None,
             work_overlaps: Vec::new(),
+            repetitions: RepetitionIndex::default(),
         }
     }
 

@@ -10,6 +10,7 @@ mod reads;
 mod state;
 mod types;
 
+use crate::repetition::RepetitionIndex;
 use crate::sort::CompactSort as _;
 
 pub use failover::{Failover, FailoverEffect};
@@ -72,6 +73,8 @@ pub struct Run {
     pub work_overlaps: Vec<Overlap>,
     /// The end of the displayed timeline, which covers all relevant events.
     pub end: Time,
+    /// The events that repeat earlier ones. Empty in a client view.
+    pub(crate) repetitions: RepetitionIndex,
 }
 
 impl Run {
@@ -95,6 +98,7 @@ impl Run {
             later_attempts.extend(others);
         }
         let work_overlaps = work_overlaps(&trace);
+        let repetitions = RepetitionIndex::of(&trace);
         let mut run = Run {
             is_client_view: false,
             end: events::display_end(&trace, resolved.params().pause_meaning()),
@@ -106,12 +110,13 @@ impl Run {
             lock_delays: Vec::new(),
             service_faults: events::service_faults(&trace),
             reads: Vec::new(),
-            jobs: progress::scheduled_jobs(&trace, &work_overlaps),
+            jobs: progress::scheduled_jobs(&trace, &repetitions, &work_overlaps),
             idle_intervals: progress::idle_intervals(&trace),
             accepted_writes: Vec::new(),
             rejected_writes: Vec::new(),
             lease_overlap: None,
             work_overlaps,
+            repetitions,
             trace,
         };
         let proofs = run.trace.proofs();

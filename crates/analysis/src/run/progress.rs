@@ -33,8 +33,12 @@ pub struct ScheduledJob {
 }
 
 /// Returns each occurrence of the scheduled job in chronological order.
-pub fn scheduled_jobs(trace: &Trace, overlaps: &[Overlap]) -> Vec<ScheduledJob> {
-    let (repetitions, mut jobs) = (RepetitionIndex::of(trace), Vec::new());
+pub fn scheduled_jobs(
+    trace: &Trace,
+    repetitions: &RepetitionIndex,
+    overlaps: &[Overlap],
+) -> Vec<ScheduledJob> {
+    let mut jobs = Vec::new();
     for (index, event) in trace.events.iter().enumerate() {
         if let EventKind::PeriodBegan { period } = event.kind {
             let is_repeat = repetitions.is_repeat(index);
