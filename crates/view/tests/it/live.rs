@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use locksim_analysis::Run;
 use locksim_analysis::snapshot::Snapshot;
-use locksim_model::{Duration, Event, EventKind, ServiceKind, Time, WorkloadKind};
+use locksim_model::{Duration, Event, EventKind, Outcome, ServiceKind, Time, WorkloadKind};
 use locksim_params::{Keyword as _, Params, Resolved, Scenario};
 use locksim_test_support::{mixed_setups, resolve_query, sample, sweep};
 use locksim_view::diagram::live::{LivePause, can_pause, is_resumed_early, stand_in};
@@ -158,14 +158,38 @@ fn lease_is_not_drawn_as_expired_while_its_holder_can_still_keep_it() {
 }
 
 #[test]
-fn clock_never_goes_back_and_stops_where_waiting_changes_nothing() {
+fn clock_never_goes_back_or_stalls() {
     for paused in random_pauses() {
         let (live, link) = (&paused.live, paused.run.resolved.print());
         assert!(paused.frames().map(|ms| live.time_at(ms)).is_sorted(), "{link}");
         assert!(live.pause_at(f64::MAX) <= paused.run.params().pause, "{link}");
-        assert!(!is_resumed_early(&paused.resumed(f64::MAX), &paused.run), "{link}");
         // No caption stays for longer than a lease takes to drain.
         assert!(paused.frames().all(|ms| ms - live.last_event_ms(ms) <= 4_000.0), "{link}");
+    }
+}
+
+/// Asks the model about pauses that the clock has not tried.
+#[test]
+fn clock_stops_at_a_lost_update_or_where_a_longer_pause_changes_nothing() {
+    for Paused { run, live } in random_pauses() {
+        let outcome = |pause| Outcome::of(run.resolved.edit(|params| params.pause = pause).setup());
+        // Behind a pool, chance decides who else gets to write.
+        let is_pooled = run.setup().profile().is_pooled();
+        let writes = |outcome: &Outcome| {
+            (outcome.lost_updates, outcome.rejected > 0, (!is_pooled).then_some(outcome.accepted))
+        };
+        let (stop, whole) = (live.pause_at(f64::MAX), run.params().pause);
+        let at_stop = outcome(stop);
+        if at_stop.lost_updates == 0 {
+            for longer in [(stop + whole) / 2, whole, whole * 2] {
+                assert_eq!(
+                    writes(&outcome(longer)),
+                    writes(&at_stop),
+                    "{} after {longer}",
+                    run.resolved.print()
+                );
+            }
+        }
     }
 }
 
