@@ -7,6 +7,24 @@ const port = Number(process.env.LOCK_SIMULATOR_PORT ?? 41897);
 /** The site is tested under a subpath, because that is how GitHub Pages publishes a project. */
 const site = `http://127.0.0.1:${port}/locks/`;
 
+const DISABLED_FEATURES = [
+  // Every new window would load the popups of its address bar, which takes longer than our page.
+  "WebUIOmniboxPopup",
+  "WebUIOmniboxAimPopup",
+  // This list replaces Playwright's own, of which these affect navigation, input or frames.
+  "AvoidUnnecessaryBeforeUnloadCheckSync",
+  "DestroyProfileOnBrowserClose",
+  "PaintHolding",
+  "ThirdPartyStoragePartitioning",
+  // These are also Playwright's, and would make background requests or open a dialog in Edge.
+  "AimEnabled",
+  "MediaRouter",
+  "NetworkTimeServiceQuerying",
+  "OptimizationHints",
+  "PreconnectToSearch",
+  "msForceBrowserSignIn",
+];
+
 /** Returns launch options that use the bundled fonts. Outside Linux, system fonts are used. */
 const withFont = (font: "wide" | "narrow") => ({
   executablePath: process.env.CHROMIUM ?? "/usr/bin/chromium",
@@ -21,6 +39,7 @@ const withFont = (font: "wide" | "narrow") => ({
     "--disable-background-networking",
     "--disable-component-update",
     "--disable-sync",
+    `--disable-features=${DISABLED_FEATURES.join(",")}`,
   ],
 });
 

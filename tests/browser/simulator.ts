@@ -54,6 +54,13 @@ export async function blockRequests(page: Page, pattern: string | RegExp): Promi
   return unblock;
 }
 
+/** Makes playback up to four times as fast, in the pages that are opened from now on. */
+export const speedUpPlayback = (page: Page) =>
+  page.addInitScript(() => {
+    const now = performance.now.bind(performance);
+    performance.now = () => now() * 4;
+  });
+
 /** Returns whether the page can be scrolled horizontally. */
 export async function scrollsHorizontally(page: Page): Promise<boolean> {
   return page.evaluate(() => {
@@ -85,7 +92,14 @@ const TAGS = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-prac
 export async function axeViolations(page: Page, within = "html"): Promise<string[]> {
   // A button that is still fading in has less contrast than it will have.
   await page.evaluate(() => Promise.allSettled(document.getAnimations().map((it) => it.finished)));
-  const { violations } = await new AxeBuilder({ page }).withTags(TAGS).include(within).analyze();
+  const { violations } = await new AxeBuilder({ page })
+    // Otherwise, axe also builds a selector for each element that passes.
+    .options({ resultTypes: ["violations"] })
+    // The usual mode opens another page to merge the results of frames.
+    .setLegacyMode(page.frames().length === 1)
+    .withTags(TAGS)
+    .include(within)
+    .analyze();
   return violations.map(({ id, nodes: [first, ...more] }) => {
     const summary = first.failureSummary?.replace(/\s+/g, " ");
     return `${id}: ${first.target.join(" ")} and ${more.length} more: ${summary}`;

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 
 import { expect, type Page, test } from "@playwright/test";
 import { APP_PACK, saveData } from "../host";
-import { axeViolations, collectErrors, scrollsHorizontally } from "../simulator";
+import { axeViolations, collectErrors, scrollsHorizontally, speedUpPlayback } from "../simulator";
 
 const caption = (page: Page) => page.locator(".cap");
 const diagram = (page: Page) => page.locator("[data-shown] canvas");
@@ -226,6 +226,7 @@ for (const { query, question, wrong, correct, verdict } of [
 }
 
 test("playback stops at a quiz question", async ({ page }) => {
+  await speedUpPlayback(page);
   await page.goto("v1/?quiz=stored");
   await page.getByRole("button", { name: "Play", exact: true }).click();
   await expect(page.getByRole("button", { name: "Skip to the end" })).toBeVisible();

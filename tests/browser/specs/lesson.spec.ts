@@ -10,6 +10,7 @@ import {
   HAS_PINNED_FONTS,
   SCREENS,
   scrollsHorizontally,
+  speedUpPlayback,
 } from "../simulator";
 
 const next = (page: Page) => page.getByRole("button", { name: "Next", exact: true });
@@ -63,6 +64,7 @@ async function walk(page: Page, check: () => Promise<void>) {
     await check();
     await next(page).press("Enter");
   }
+  await speedUpPlayback(page);
   await openLesson(page);
   for (let step = 1; step < 22; step++) await visit(`${step} of 22`);
   await expect(title(page)).toBeFocused();

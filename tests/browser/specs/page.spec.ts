@@ -200,13 +200,14 @@ test("playback starts from the beginning, can be paused, and ends on the verdict
 });
 
 test("the “How long can A pause?” animation can be interrupted", async ({ page }) => {
+  await page.clock.install();
   await open(page, "pause=3");
   await howLong(page).click();
   await expect(caption(page)).toHaveText("Less than 4.9 s.");
   await open(page, "pause=3");
   await howLong(page).click();
   await page.getByRole("combobox", { name: "Lock service" }).selectOption({ label: "Redis" });
-  await page.waitForTimeout(2_500);
+  await page.clock.runFor(2_500);
   await expect(caption(page)).not.toContainText("Less than");
 });
 
@@ -590,30 +591,26 @@ test("the embed snippet and its preview follow the selected options", async ({ p
 const VERSIONS = await readFile(new URL("../../../crates/params/tests/it/versions.rs", import.meta.url), "utf8");
 const PUBLISHED = [...VERSIONS.slice(0, VERSIONS.indexOf("];")).matchAll(/^ {4}"(.*)",$/gm)].map(([, link]) => link);
 
-// Split into parts so that no test approaches its timeout on a busy machine.
-const PARTS = 4;
-for (let part = 0; part < PARTS; part++) {
-  test(`published links open without notices and restore their comparison and playback position: part ${part + 1}`, async ({
-    page,
-  }) => {
-    test.slow();
-    expect(PUBLISHED.length).toBeGreaterThan(20);
-    for (const link of PUBLISHED.filter((_, index) => index % PARTS === part)) {
-      if (link.includes("ask=lease")) {
-        await page.goto(`./?${link}`);
-        await expect(page.locator("#answer h2"), link).toBeVisible();
-        await expect(page.locator(".notice:not(.failure)"), link).toHaveCount(0);
-        continue;
-      }
-      await open(page, link);
-      await expect(caption(page), link).not.toBeEmpty();
+// The native test shows what each link simulates, and that it has no notice.
+test("published links with display options open, and restore their comparison and position", async ({ page }) => {
+  test.slow();
+  const links = PUBLISHED.filter((link) => /\b(t|ask|compare|controls|exercise|map|present|state|veil)=/.test(link));
+  expect(links.length).toBeGreaterThan(8);
+  for (const link of links) {
+    if (link.includes("ask=lease")) {
+      await page.goto(`./?${link}`);
+      await expect(page.locator("#answer h2"), link).toBeVisible();
       await expect(page.locator(".notice:not(.failure)"), link).toHaveCount(0);
-      const { compare, t, quiz } = Object.fromEntries(new URLSearchParams(link));
-      if (compare) await expect(page.getByRole("region", { name: "Compare" }), link).toBeVisible();
-      if (t && !quiz) await expect(page.getByRole("button", { name: "Skip to the end" }), link).toBeVisible();
+      continue;
     }
-  });
-}
+    await open(page, link);
+    await expect(caption(page), link).not.toBeEmpty();
+    await expect(page.locator(".notice:not(.failure)"), link).toHaveCount(0);
+    const { compare, t, quiz } = Object.fromEntries(new URLSearchParams(link));
+    if (compare) await expect(page.getByRole("region", { name: "Compare" }), link).toBeVisible();
+    if (t && !quiz) await expect(page.getByRole("button", { name: "Skip to the end" }), link).toBeVisible();
+  }
+});
 
 test("both handles are there whenever nothing is playing", async ({ page }) => {
   await open(page);
