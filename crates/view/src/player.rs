@@ -95,7 +95,8 @@ pub struct Player {
     phase: Phase,
     viewing: Viewing,
     /// Whether the current history entry is the copy that lets Back cancel a live pause. It outlives
-    /// the pause, because the action that has ended that may go on to make an edit.
+    /// the pause, because the action that has ended that may go on to make an edit. Figures and the
+    /// lesson record no edits in the history, and ignore it.
     has_reserved_entry: bool,
 }
 

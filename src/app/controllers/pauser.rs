@@ -39,8 +39,7 @@ impl Pauser {
     pub fn pause(self) {
         self.drag.release();
         self.cards.open_for_playback();
-        self.url.reserve_entry();
-        self.player.send(Input::PauseClient);
+        self.url.begin_pause();
         self.run.when_ready(move || match LivePause::new(&self.run.scene_untracked().run) {
             Some(live) => self.player.run_clock(live.into()),
             None => self.cancel(),

@@ -214,14 +214,16 @@ impl UrlState {
         self.sync_history(push);
     }
 
-    /// Adds the history entry of an edit before its value is known, so that Back can cancel it.
-    pub fn reserve_entry(self) {
+    /// Starts a live pause. The main page adds the history entry of its edit before the value is known,
+    /// so that Back can cancel it.
+    pub fn begin_pause(self) {
         if self.place == Placement::Page {
             // Canceling returns to the current entry, which must not scroll the page.
             browser::set_scroll_restoration(ScrollRestoration::Manual);
             self.write_address(&self.query_untracked().print(), true);
             browser::set_scroll_restoration(ScrollRestoration::Auto);
         }
+        self.player.send(Input::PauseClient);
     }
 
     /// Follows the browser's history, and calls `load` with the query string after Back or Forward.

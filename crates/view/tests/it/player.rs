@@ -57,8 +57,10 @@ proptest! {
                 PauseClient => reserved_entries += 1,
                 EndReservation => reserved_entries -= 1,
                 ChangeRun => prop_assert_eq!((next.viewing(), next.horizon()), (Viewing::Unplayed, None)),
+                Advance(to) if player.is_live() => prop_assert_eq!(next.is_playing(), to < LIVE.duration_ms),
                 Advance(_) => prop_assert!(player.is_playing()),
-                StandInReady(_) | RunReady { .. } => prop_assert!(player.is_live() && next.is_playing()),
+                StandInReady(_) => prop_assert_eq!(player.phase(), &Phase::Preparing),
+                RunReady { .. } => prop_assert!(player.is_live() && !player.awaits_resume()),
                 _ => {}
             }
             prop_assert_eq!(next.is_live() && !player.is_live(), matches!(input, PauseClient));
@@ -93,11 +95,20 @@ fn any_command_cancels_a_pause_and_its_simulations_are_then_ignored() {
 }
 
 #[test]
-fn back_cancels_a_pause_but_the_edit_of_its_own_press_does_not() {
+fn end_of_the_reservation_cancels_a_pause_only_before_the_press() {
     let paused = after(&Player::default(), &short_pause()[..3]);
     assert_eq!(after(&paused, &[EndReservation]), Player::default());
     let resuming = after(&paused, &[ResumeClient, EndReservation]);
     assert_eq!(*resuming.phase(), Phase::Resuming(LIVE.clone(), 1_000.0));
+    let resumed = after(&resuming, &[RunReady { from: 0.0, is_early: false }]);
+    assert_eq!((resumed.is_playing(), resumed.viewing()), (true, Viewing::Played));
+}
+
+#[test]
+fn story_advances_until_it_is_stopped() {
+    let player =
+        after(&Player::default(), &[Play(0.0), CancelPause, Advance(5.0), Stop, Advance(9.0)]);
+    assert_eq!((player.elapsed(), player.viewing()), (Some(5.0), Viewing::Played));
 }
 
 #[test]
