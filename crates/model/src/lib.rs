@@ -53,6 +53,5 @@ pub mod engine {
     pub use crate::monitor::{MonitorStatus, PropertyMonitor};
     pub use crate::outcome::RunEnd;
     pub use crate::outcome_tracker::OutcomeTracker;
-
     pub use crate::world::{FastForward, StopReason, World};
 }

@@ -2,11 +2,12 @@
 //! the run: what happened to it, why its lock ended or survived, what its rival did, and how it
 //! ended.
 
-use crate::run::RejectedWrite;
 use locksim_model::activity::Blocker;
 use locksim_model::causes::ObservedFault;
 use locksim_model::event::{Period, SkipReason, Token};
 use locksim_model::{ClientId, Duration, Fault, FaultKind, ServerId, Time};
+
+use crate::run::RejectedWrite;
 
 /// One link of a causal chain.
 #[derive(Clone, PartialEq, Debug)]
