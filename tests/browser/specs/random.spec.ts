@@ -164,10 +164,12 @@ for (let session = 0; session < SESSIONS; session += 1) {
     const end = await memory();
     expect(end.JSHeapUsedSize - midway.JSHeapUsedSize, "heap growth in bytes").toBeLessThan(8_000_000);
 
-    // The description of the diagram follows its first frame.
-    const described = page.locator("#simulator:not(.waiting) .diagram canvas:not([aria-label=Timeline])");
+    // A live pause is not in the URL, so a session that ends in one cancels it.
+    await page.evaluate(() => document.querySelector<HTMLElement>("[data-live] #simulator .play")?.click());
+    // The description of the diagram follows its first frame, and the simulation of a long run.
+    const described = page.locator("#simulator:not(.waiting) .diagram").getByLabel(/^Timeline[.,] /);
     const snapshot = async () => ({
-      run: await described.getAttribute("aria-label"),
+      run: await described.getAttribute("aria-label", { timeout: 30_000 }),
       sentence: await page
         .locator("#simulator .run .sentence :is(select, input)")
         .evaluateAll((all) => all.map((it) => (it as HTMLInputElement).value)),
