@@ -11,7 +11,7 @@ use locksim_analysis::sort::CompactSort as _;
 use locksim_analysis::{Run, annotate};
 use locksim_model::event::{LockEndReason, Write};
 use locksim_model::fact::Lease;
-use locksim_model::{ClientId, Duration, Route, Setup, StorageCheckKind, Time};
+use locksim_model::{ClientId, Duration, Route, Setup, Time};
 
 use super::{Importance, InFlightMessage, Keyframe, KeyframeKind};
 use crate::text::{
@@ -196,7 +196,7 @@ fn classify_grant(keyframe: Keyframe, client: ClientId, grant: Grant, setup: &Se
             return keyframe.with_major_importance(KeyframeKind::Client);
         }
     };
-    let token = grant.token.filter(|_| setup.check.kind() == StorageCheckKind::Fencing);
+    let token = setup.check.checked_token(grant.token);
     let label = token.map(|token| token.to_string()).unwrap_or_default();
     Keyframe {
         client: Some(client),

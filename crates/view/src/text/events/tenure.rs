@@ -6,7 +6,7 @@ use locksim_analysis::annotation::{
 use locksim_model::activity::Activity;
 use locksim_model::event::{LockEndReason, Node};
 
-use locksim_model::{ClientId, StorageCheckKind};
+use locksim_model::ClientId;
 
 use super::{Narrator, repeat_count_suffix, token_suffix};
 use crate::text::names::{actor_name, format_instant, join_with_and};
@@ -192,7 +192,7 @@ impl Narrator<'_> {
         handover: Handover,
     ) -> String {
         // Mention the token only if storage checks it.
-        let token = grant.token.filter(|_| self.setup.check.kind() == StorageCheckKind::Fencing);
+        let token = self.setup.check.checked_token(grant.token);
         let with_token =
             token.map(|token| next_token_suffix(token, is_token_reused)).unwrap_or_default();
         let all = usize::from(self.setup.servers());
