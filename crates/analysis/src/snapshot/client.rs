@@ -22,8 +22,6 @@ pub struct ClientState {
     pub exit: Option<Exit>,
     /// What it believes about the lock, from acquiring it until giving it up.
     pub belief: Option<Belief>,
-    /// How many renewals the service has confirmed to its current attempt.
-    pub renewals: usize,
     /// Why the service has ended its tenure, unless it has tried again since.
     pub lock_end: Option<LockEndReason>,
     /// Its copy of the file, once its current attempt has read.
@@ -117,7 +115,6 @@ impl ClientState {
                 .map_or(Duration::ZERO, |current| at.since(current.span.from)),
             exit: None,
             belief: None,
-            renewals: 0,
             lock_end: None,
             copy: None,
             stamp: None,
@@ -168,10 +165,7 @@ impl ClientState {
                     self.result = Some(UpdateResult::Aborted(reason));
                 }
             }
-            EventKind::Renewed { .. } => self.renewals += 1,
-            EventKind::Retrying => {
-                (self.copy, self.stamp, self.lock_end, self.renewals) = (None, None, None, 0)
-            }
+            EventKind::Retrying => (self.copy, self.stamp, self.lock_end) = (None, None, None),
             _ => {}
         }
         if kind.ends_belief() {

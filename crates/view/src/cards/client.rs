@@ -221,12 +221,7 @@ fn service_connection(client: &ClientState, snapshot: &Snapshot, setup: &Setup) 
         (Some(message), _) => held_message(message),
         (None, None) if snapshot.service.has_outage => broken(""),
         _ if snapshot.service.lock.holder() == Some(client.id) => {
-            ConnectionState::Holding.labeled(&match client.renewals {
-                0 => String::new(),
-                1 => "1 renewal".into(),
-                count @ 2..1_000 => format!("{count} renewals"),
-                _ => "many renewals".into(),
-            })
+            ConnectionState::Holding.labeled("")
         }
         (None, None | Some(LockEndReason::Released)) => Connection::default(),
         (None, Some(LockEndReason::Expired)) => broken("lease expired"),

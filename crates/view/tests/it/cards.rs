@@ -188,7 +188,7 @@ fn final_cards_say_only_what_has_happened() {
     for (query, words) in [
         ("service=redis&scenario=failover", "wrote with no lock | its line is lost"),
         ("scenario=outage&work=12", "gave up waiting | unaware of its lock"),
-        ("scenario=hang", "renewals | “I hold the lock.” | hangs"),
+        ("scenario=hang", "A: “I hold the lock.” | hangs"),
         (
             "scenario=custom&faults=lose:storage-A:write,crash:A:2&retry-work=on",
             "wrote its copy | crashed",
