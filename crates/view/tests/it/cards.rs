@@ -8,6 +8,7 @@ use locksim_analysis::snapshot::Snapshot;
 use locksim_model::{ClientId, Time};
 use locksim_test_support::{mixed_setups, query_string, resolve_query, sample, sweep};
 use locksim_view::cards::{Cards, Condition, Emphasis, Flights, Phrase, Sheet, has_cards};
+use locksim_view::diagram::live::{LivePause, can_pause, stand_in};
 use locksim_view::diagram::{
     ColorRole, DrawOptions, Layout, Playhead, Scene, Shape, Story, axis, draw, palette::Shade,
     text_width,
@@ -231,6 +232,46 @@ fn copy_travels_up_with_a_read_and_down_with_a_write() {
 fn delayed_write_waits_on_its_way_and_rejected_write_bounces() {
     let expected = ["A up", "A down", "B up", "B down", "A down", "A up"];
     assert_eq!(movements("scenario=delay&storage=fencing"), expected);
+}
+
+/// Asserts that no caption appears before the playhead, and so the cards, have reached its event.
+fn assert_captions_follow_results(
+    run: &Run,
+    duration_ms: f64,
+    playhead_at: impl Fn(f64) -> Playhead,
+) {
+    let mut results = Story::new(run).keyframes;
+    let mut frames: Vec<Playhead> =
+        (0..duration_ms as u32).step_by(16).map(|ms| playhead_at(ms.into())).collect();
+    frames.dedup_by(|next, first| next.caption == first.caption);
+    for Playhead { caption, now, .. } in frames {
+        // Of several keyframes with one caption, each is used once.
+        let index = results.iter().position(|keyframe| keyframe.caption == caption);
+        let read = run
+            .reads
+            .iter()
+            .find(|read| caption.starts_with(&format!("Client {} reads", read.client)));
+        let due = index.map(|index| results.remove(index).at).or(read.map(|read| read.received_at));
+        assert!(
+            due.is_none_or(|due| due <= now.at),
+            "“{caption}” at {}: {}",
+            now.at,
+            query_string(run.params())
+        );
+    }
+}
+
+#[test]
+fn caption_does_not_precede_its_result() {
+    for run in runs() {
+        let (story, axis) = (Story::new(&run), axis(&[&run], 1_080.0, Layout::Wide));
+        assert_captions_follow_results(&run, story.duration_ms, |ms| story.playhead_at(ms, &axis));
+        if can_pause(&run) {
+            let run = Run::of(&stand_in(&run.resolved));
+            let live = LivePause::new(&run).expect("the stand-in reaches its pause");
+            assert_captions_follow_results(&run, live.duration_ms, |ms| live.playhead_at(ms));
+        }
+    }
 }
 
 #[test]

@@ -23,7 +23,7 @@ pub struct Keyframe {
     pub kind: KeyframeKind,
     /// The caption shown after the event.
     pub caption: String,
-    /// The caption shown while the message is in flight, if it differs from `caption`.
+    /// The caption shown while a write is in flight, if its flight is long enough to read one.
     pub in_flight_caption: Option<String>,
     /// The client involved, if any.
     pub client: Option<ClientId>,
@@ -185,24 +185,16 @@ impl Story {
             let (from, to) = (axis.x(from), axis.x(to));
             axis.time(from + (to - from) * progress)
         };
-        let at = |now: Time| Playhead {
+        let at = |now: Time, caption: &str| Playhead {
             keyframe: index,
             is_intro: keyframe.kind == KeyframeKind::Intro,
-            describes_loss: keyframe.kind == KeyframeKind::Loss,
-            ..Playhead::new(now, keyframe.caption.clone())
+            ..Playhead::new(now, caption.into())
         };
+        // A caption states a result, so the previous one stays until that result is visible.
+        let previous = &self.keyframes[index.saturating_sub(1)].caption;
         if offset_ms < keyframe.advance_ms {
-            // Keep the previous caption while advancing to this keyframe.
-            let caption = self.keyframes[index.saturating_sub(1)].caption.clone();
-            return Playhead {
-                caption,
-                describes_loss: false,
-                ..at(between(
-                    keyframe.advance_from,
-                    keyframe.from,
-                    ease(offset_ms / keyframe.advance_ms),
-                ))
-            };
+            let progress = ease(offset_ms / keyframe.advance_ms);
+            return at(between(keyframe.advance_from, keyframe.from, progress), previous);
         }
         let offset_ms = offset_ms - keyframe.advance_ms;
         if offset_ms < keyframe.flight_ms
@@ -211,16 +203,14 @@ impl Story {
             let progress = offset_ms / keyframe.flight_ms;
             let progress =
                 if keyframe.is_loss_or_rejection() { progress * progress } else { ease(progress) };
-            let caption = keyframe.in_flight_caption.as_ref().unwrap_or(&keyframe.caption).clone();
-            let message = Some((message.clone(), progress));
-            let describes_loss =
-                keyframe.kind == KeyframeKind::Loss && keyframe.in_flight_caption.is_none();
-            return Playhead {
-                caption,
-                message,
-                describes_loss,
-                ..at(keyframe.from.max(keyframe.advance_from))
+            let caption = match &keyframe.in_flight_caption {
+                Some(caption) => caption,
+                // A grant takes effect when it is sent, and a write when it arrives.
+                None if message.is_grant => &keyframe.caption,
+                None => previous,
             };
+            let message = Some((message.clone(), progress));
+            return Playhead { message, ..at(keyframe.from.max(keyframe.advance_from), caption) };
         }
         let offset_ms = offset_ms - keyframe.flight_ms;
         let is_last = index + 1 == self.keyframes.len();
@@ -232,7 +222,12 @@ impl Story {
         let pending_event =
             keyframe.pending_event.or(next_event.filter(|_| next_event > keyframe.event));
         let time = between(keyframe.to.max(keyframe.advance_from), axis.end(), outro_progress);
-        Playhead { now: Moment { at: time, pending_event }, impact_progress, ..at(time) }
+        Playhead {
+            now: Moment { at: time, pending_event },
+            describes_loss: keyframe.kind == KeyframeKind::Loss,
+            impact_progress,
+            ..at(time, &keyframe.caption)
+        }
     }
 
     /// Returns the playback time at which keyframe `index` is fully shown, in milliseconds.
