@@ -2,6 +2,7 @@
 
 use super::geometry::Rect;
 use super::metrics::text_width;
+use super::shape::Align;
 
 /// The kind of element that occupies an area. Each kind restricts less than the one before it.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -61,7 +62,8 @@ pub struct LabelConstraints {
 pub struct PlacedLabel {
     /// The left edge.
     pub x: f64,
-
+    /// The part of the label that has ended up nearest to its anchor.
+    pub align: Align,
     /// The text to display, which is the longest candidate that fits.
     pub text: String,
 }
@@ -101,16 +103,17 @@ impl FreeSpace {
             if width > constraints.max_x - constraints.min_x {
                 continue;
             }
-            let preferred = match constraints.anchor {
-                LabelAnchor::Start(x) => x,
-                LabelAnchor::End(x) => x - width,
-                LabelAnchor::Middle(x) => x - width / 2.0,
-                LabelAnchor::Beside(end, _) if end - width > constraints.min_x => end - width,
-                LabelAnchor::Beside(_, start) => start,
+            let (anchor, side) = match constraints.anchor {
+                LabelAnchor::Beside(x, _) if x - width > constraints.min_x => (x, Align::Right),
+                LabelAnchor::Start(x) | LabelAnchor::Beside(_, x) => (x, Align::Left),
+                LabelAnchor::Middle(x) => (x, Align::Center),
+                LabelAnchor::End(x) => (x, Align::Right),
             };
+            let preferred = anchor - side.offset(width);
             if let Some(x) = self.nearest_free_x(preferred, width, (top, bottom), constraints) {
                 self.reserve(Rect::new(x, top, x + width, bottom), ObstacleKind::Solid);
-                return Some(PlacedLabel { x, text: text.clone() });
+                let align = Align::toward(anchor, x, width);
+                return Some(PlacedLabel { x, align, text: text.clone() });
             }
         }
         None
@@ -178,6 +181,23 @@ mod tests {
         assert!(second.x > 10.0 + text_width("first", 12, false));
         space.reserve(Rect::new(0.0, 0.0, 200.0, 40.0), ObstacleKind::Solid);
         assert_eq!(place(&mut space, &["third"]), None);
+    }
+
+    #[test]
+    fn aligns_label_toward_its_anchor_even_if_a_bound_moves_it() {
+        for (anchor, align) in [
+            (LabelAnchor::Start(100.0), Align::Left),
+            (LabelAnchor::Middle(100.0), Align::Center),
+            (LabelAnchor::End(100.0), Align::Right),
+            (LabelAnchor::Beside(100.0, 110.0), Align::Right),
+            (LabelAnchor::Beside(10.0, 20.0), Align::Left),
+            (LabelAnchor::Start(200.0), Align::Right),
+            (LabelAnchor::Middle(0.0), Align::Left),
+        ] {
+            let constraints = LabelConstraints { anchor, ..CONSTRAINTS };
+            let placed = FreeSpace::default().place(&["label".into()], &constraints);
+            assert_eq!(placed.map(|placed| placed.align), Some(align), "{anchor:?}");
+        }
     }
 
     #[test]

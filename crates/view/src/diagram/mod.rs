@@ -32,7 +32,7 @@ pub use pending::PendingScene;
 pub use poster::{animation_frames, poster, titled_diagram};
 pub use question::Question;
 pub use scene::{HandleDrag, Markers, Placement, Scene, SceneOptions, SceneSpec, Verdicts};
-pub use shape::{Font, Shape, Stroke, Style, Text};
+pub use shape::{Align, Font, Shape, Stroke, Style, Text};
 pub use slider::{snap_to_step, value_after_key_press};
 pub(crate) use story::{FLIGHT_MS, ease};
 pub use story::{InFlightMessage, Keyframe, KeyframeKind, Playhead, Story};

@@ -10,7 +10,7 @@ use plotters::style::{
 };
 
 use super::palette::{ColorRole, Rgb, Theme};
-use super::shape::{Shape, Stroke, Style, Text};
+use super::shape::{Align, Shape, Stroke, Style, Text};
 use super::timeline::Diagram;
 
 /// The number of backend pixels per CSS pixel.
@@ -129,7 +129,11 @@ impl<B: DrawingBackend> Painter<'_, B> {
     }
 
     fn draw_text(&mut self, text: &Text) -> DrawResult<(), B> {
-        let alignment = if text.is_centered { HPos::Center } else { HPos::Left };
+        let alignment = match text.align {
+            Align::Left => HPos::Left,
+            Align::Center => HPos::Center,
+            Align::Right => HPos::Right,
+        };
         let weight = if text.is_bold { FontStyle::Bold } else { FontStyle::Normal };
         let font = FontDesc::new(
             FontFamily::Name(text.font.css()),

@@ -123,11 +123,10 @@ pub struct Stroke {
 pub struct Text {
     /// The text to display.
     pub content: String,
-    /// The position of the text. `y` is its vertical center, and `x` is its left edge unless
-    /// `is_centered` is set.
+    /// The position of the text. `y` is its vertical center, and `align` says what `x` is.
     pub at: Point,
-    /// Whether `at` is the horizontal center rather than the left edge.
-    pub is_centered: bool,
+    /// The part of the text that is at `at`.
+    pub align: Align,
     /// The font size.
     pub size: i32,
     /// The font family.
@@ -138,6 +137,38 @@ pub struct Text {
     pub color: ColorRole,
     /// Whether the text is animated, and therefore allowed to overlap other text.
     pub is_moving: bool,
+}
+
+/// The part of a text that stays in place if the device's font is narrower than the estimate.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Align {
+    /// The left edge.
+    Left,
+    /// The center.
+    Center,
+    /// The right edge.
+    Right,
+}
+
+impl Align {
+    /// Returns the alignment that keeps a text of `width` pixels, placed at `left`, nearest to the x
+    /// coordinate that it describes.
+    pub(crate) fn toward(anchor: f64, left: f64, width: f64) -> Align {
+        match (anchor - left) / width {
+            ..0.25 => Align::Left,
+            0.75.. => Align::Right,
+            _ => Align::Center,
+        }
+    }
+
+    /// Returns the distance of this part from the left edge of a text of `width` pixels.
+    pub(crate) fn offset(self, width: f64) -> f64 {
+        match self {
+            Align::Left => 0.0,
+            Align::Center => width / 2.0,
+            Align::Right => width,
+        }
+    }
 }
 
 /// A font family.
@@ -222,33 +253,42 @@ impl Stroke {
 impl Text {
     /// Creates left-aligned text in the page's regular font.
     pub fn new(content: impl Into<String>, at: Point, size: i32, color: ColorRole) -> Text {
-        let (is_centered, is_bold, is_moving) = (false, false, false);
         Text {
             content: content.into(),
             at,
-            is_centered,
+            align: Align::Left,
             size,
             font: Font::Sans,
-            is_bold,
+            is_bold: false,
             color,
-            is_moving,
+            is_moving: false,
         }
     }
 
     /// Creates bold text that is centered on `at`.
     pub(crate) fn centered(content: &str, at: Point, size: i32, color: ColorRole) -> Text {
-        Text { is_centered: true, is_bold: true, ..Text::new(content, at, size, color) }
+        Text { align: Align::Center, is_bold: true, ..Text::new(content, at, size, color) }
     }
 
-    /// Returns the bounding box of the text.
-    pub fn bounds(&self) -> Rect {
-        let width = match self.font {
+    /// Changes the alignment without moving the bounding box.
+    pub(crate) fn aligned(self, align: Align) -> Text {
+        let shift = align.offset(self.width()) - self.align.offset(self.width());
+        Text { at: self.at.offset(shift, 0.0), align, ..self }
+    }
+
+    fn width(&self) -> f64 {
+        match self.font {
             Font::Sans => text_width(&self.content, self.size, self.is_bold),
             Font::Monospace => {
                 self.content.chars().count() as f64 * f64::from(self.size) * Font::MONOSPACE_ADVANCE
             }
-        };
-        let left = if self.is_centered { self.at.x - width / 2.0 } else { self.at.x };
+        }
+    }
+
+    /// Returns the bounding box of the text.
+    pub fn bounds(&self) -> Rect {
+        let width = self.width();
+        let left = self.at.x - self.align.offset(width);
         let half = f64::from(self.size) * 0.42;
         Rect::new(left, self.at.y - half, left + width, self.at.y + half)
     }

@@ -8,7 +8,7 @@ use super::paint::{
     circle_layers, closed_outline, line_segments, svg_size, to_backend_point, to_backend_units,
 };
 use super::palette::{ColorRole, style_sheet};
-use super::shape::{Font, Shape, Stroke, Style, Text};
+use super::shape::{Align, Font, Shape, Stroke, Style, Text};
 use super::timeline::{Diagram, HandlePosition};
 
 /// Renders a diagram as an inline SVG element. The page must define the color of each
@@ -109,7 +109,11 @@ fn stroke_attributes(stroke: Stroke) -> String {
 
 fn text_element(text: &Text) -> String {
     let ((x, y), size) = (to_backend_point(text.at), to_backend_units(text.size.into()));
-    let anchor = if text.is_centered { " text-anchor=\"middle\"" } else { "" };
+    let anchor = match text.align {
+        Align::Left => "",
+        Align::Center => " text-anchor=\"middle\"",
+        Align::Right => " text-anchor=\"end\"",
+    };
     let family = match text.font {
         Font::Sans => String::new(),
         Font::Monospace => format!(" font-family=\"{}\"", text.font.css()),

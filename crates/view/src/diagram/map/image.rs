@@ -12,7 +12,7 @@ use super::selection::Selection;
 use super::strip::{LABEL_FONT_SIZE, StripLayout, axis_ticks};
 use crate::diagram::metrics::text_width;
 use crate::diagram::palette::ColorRole;
-use crate::diagram::shape::{Font, Shape, Style, Text};
+use crate::diagram::shape::{Align, Font, Shape, Style, Text};
 use crate::text::map::{
     AXIS_TITLE, PAUSE_CAPTION, delay_caption, legend, outcome_name, storage_state,
 };
@@ -124,7 +124,7 @@ impl MapImage {
             let color = if is_on_red { ColorRole::OnDanger } else { ColorRole::Foreground };
             let text =
                 self.text((label.left + label.right) / 2.0 * STRIP_WIDTH, &label.text, color);
-            self.shapes.push(Shape::Text(Text { is_centered: true, ..text }));
+            self.shapes.push(Shape::Text(Text { align: Align::Center, ..text }));
         }
         if let Some(x) = marker.map(|duration| layout.position(duration) * STRIP_WIDTH) {
             let outline = Style::default().with_stroke(ColorRole::Foreground, 2.0);
@@ -137,8 +137,10 @@ impl MapImage {
         let ticks = [0.0, 1.0, 2.0, 3.0].into_iter().zip(axis_ticks(map.axis_end));
         for (third, tick) in ticks {
             let width = text_width(&tick, LABEL_FONT_SIZE, false);
-            let x = (STRIP_WIDTH * third / 3.0 - width / 2.0).within(0.0, STRIP_WIDTH - width);
-            self.small_text(x, &tick, ColorRole::Muted);
+            let x = STRIP_WIDTH * third / 3.0;
+            let left = (x - width / 2.0).within(0.0, STRIP_WIDTH - width);
+            let text = self.text(left, &tick, ColorRole::Muted);
+            self.shapes.push(Shape::Text(text.aligned(Align::toward(x, left, width))));
         }
         self.height += ROW_HEIGHT - 4.0;
         let mut x = self.small_text(0.0, AXIS_TITLE, ColorRole::Foreground);

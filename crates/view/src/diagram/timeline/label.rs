@@ -15,9 +15,18 @@ pub struct Label {
     pub constraints: LabelConstraints,
     pub color: ColorRole,
     pub visibility: Visibility,
-    pub background: Option<ColorRole>,
+    pub background: Option<LabelBackground>,
     /// The paused client whose snowflake precedes the text.
     pub snowflake: Option<ClientId>,
+}
+
+/// The box behind a label.
+#[derive(Clone, Copy)]
+pub enum LabelBackground {
+    /// A box in the color of its surroundings, which only keeps stray lines out of the text.
+    Mask(ColorRole),
+    /// A box whose ends show, because it interrupts hatching or a line. The text is centered in it.
+    Plate(ColorRole),
 }
 
 /// When a label is visible during playback.
@@ -129,9 +138,15 @@ impl Label {
         self
     }
 
-    /// Puts a box of this color behind the label.
+    /// Puts a [mask](LabelBackground::Mask) of this color behind the label.
     pub fn on(mut self, color: ColorRole) -> Label {
-        self.background = Some(color);
+        self.background = Some(LabelBackground::Mask(color));
+        self
+    }
+
+    /// Centers the label on a [plate](LabelBackground::Plate) of this color.
+    pub fn on_plate(mut self, color: ColorRole) -> Label {
+        self.background = Some(LabelBackground::Plate(color));
         self
     }
 

@@ -7,12 +7,12 @@ use locksim_analysis::sort::CompactSort as _;
 use super::drawing::{Candidate, Drawing, Element, Layer, Priority, round_rect, text};
 use super::frame::Frame;
 use super::icons;
-use super::label::{Label, Visibility};
+use super::label::{Label, LabelBackground, Visibility};
 use super::markers::StepMarker;
 use crate::diagram::collision::{FreeSpace, LabelConstraints, ObstacleKind, PlacedLabel};
 use crate::diagram::geometry::{Point, Rect};
 use crate::diagram::metrics::text_width;
-use crate::diagram::shape::{Shape, Style, Text};
+use crate::diagram::shape::{Align, Shape, Style, Text};
 
 /// A drawing in which everything has its position.
 pub struct PlacedDrawing {
@@ -104,15 +104,22 @@ fn placed_label(frame: &Frame, label: &Label, placed: &PlacedLabel) -> Option<Dr
             .skip_while(|content| **content != placed.text)
             .find(|content| start.x + width(content) <= frame.playhead_x())?,
     };
-    let background = label.background.map(|color| {
+    let (align, fill) = match label.background {
+        None => (placed.align, None),
+        Some(LabelBackground::Mask(color)) => (placed.align, Some(color)),
+        Some(LabelBackground::Plate(color)) => (Align::Center, Some(color)),
+    };
+    let content =
+        Text { is_bold, ..Text::new(content, start, font_size, label.color) }.aligned(align);
+    let background = fill.map(|color| {
         // Text widths are overestimates, so the background is slightly narrower.
-        let half_height = f64::from(font_size) * 0.65;
-        let right = start.x + width(content) * 0.98 + 4.0;
-        let area = Rect::new(placed.x - 4.0, y - half_height, right, y + half_height);
+        let (width, half_height) = (content.bounds().width() * 0.98, f64::from(font_size) * 0.65);
+        let left = content.at.x - align.offset(width);
+        let area = Rect::new(left - 4.0, y - half_height, left + width + 4.0, y + half_height);
         round_rect(Layer::Text, area, 3.0, Style::fill(color))
     });
+    // The icon is beside the plate, because only the device knows where centered text starts.
     let icon =
-        label.snowflake.map(|client| icons::snowflake(Point::new(placed.x + 7.0, y), client));
-    let content = Text { is_bold, ..Text::new(content, start, font_size, label.color) };
+        label.snowflake.map(|client| icons::snowflake(Point::new(placed.x + 5.0, y), client));
     Some(Drawing::from(background) + text(Layer::Text, content) + icon)
 }

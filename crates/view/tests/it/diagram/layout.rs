@@ -6,13 +6,14 @@ use locksim_model::{Duration, Event, EventKind, StorageCheckKind, Time};
 use locksim_params::Params;
 use locksim_test_support::{long_setups, mixed_setups, query_string, resolve_query, sample, sweep};
 use locksim_view::diagram;
+use locksim_view::diagram::palette::Shade;
 use locksim_view::diagram::{
-    ColorRole, ComparedRun, Diagram, DrawOptions, HandleKind, Lane, Lanes, Layout, Point, Rect,
-    Scene, ServerLanes, Shape, Story, Text,
+    Align, ColorRole, ComparedRun, Diagram, DrawOptions, HandleKind, Lane, Lanes, Layout, Rect,
+    Scene, ServerLanes, Shape, Story,
 };
 use locksim_view::text::{Verdict, VerdictStep, labels, step_log};
 
-use crate::support::layout::find_layout_defect;
+use crate::support::layout::{bounds, find_layout_defect, is_in_symbol};
 use crate::support::menus::menu_runs;
 use crate::support::verdict_of;
 
@@ -63,6 +64,7 @@ fn check_layout(run: &Run, story: &Story, verdict: &Verdict) -> Result<(), Strin
                 .or_else(|| find_marker_defect(run, options.steps, &diagram, now))
                 .or_else(|| find_row_defect(run, &diagram, now))
                 .or_else(|| find_cramped_label(&diagram))
+                .or_else(|| find_unanchored_label(&diagram))
                 .or_else(|| find_stray_icon(run, &diagram, now));
             if let Some(defect) = defect {
                 return Err(format!("{layout:?}, {width} px, at {now:?}: {defect}"));
@@ -160,20 +162,55 @@ fn find_cramped_label(diagram: &Diagram) -> Option<String> {
     });
     let areas: Vec<Rect> = lanes.chain(bars).collect();
     diagram.shapes.iter().find_map(|shape| {
-        // Markers, tokens and speech bubbles are centered in boxes of their own.
-        let Shape::Text(text @ Text { is_centered: false, .. }) = shape else { return None };
+        let Shape::Text(text) = shape else { return None };
         let (center, reach) = (text.bounds().center(), f64::from(text.size) / 2.0 + MIN_PADDING);
         let is_too_thin = |area: &Rect| {
             area.intersects(Rect::around(center, 0.0, 0.0))
                 && (center.y - reach < area.top || center.y + reach > area.bottom)
         };
-        areas.iter().any(is_too_thin).then(|| format!("“{}” touches an edge", text.content))
+        (areas.iter().any(is_too_thin) && !is_in_symbol(diagram, text))
+            .then(|| format!("“{}” touches an edge", text.content))
     })
 }
 
-fn bounds(points: &[Point]) -> Rect {
-    points.iter().fold(Rect::around(points[0], 0.0, 0.0), |area, &Point { x, y }| {
-        Rect::new(area.left.min(x), area.top.min(y), area.right.max(x), area.bottom.max(y))
+/// Checks that labels keep their anchor in a font of any width: one that interrupts hatching or a
+/// client's dotted line is centered in the gap, and one beside a read's dot is aligned toward it.
+fn find_unanchored_label(diagram: &Diagram) -> Option<String> {
+    diagram.shapes.windows(2).find_map(|pair| {
+        let [behind, Shape::Text(text)] = pair else { return None };
+        let (area, y) = (text.bounds(), text.at.y);
+        let is_interrupted = |shape: &Shape| {
+            let Shape::Line { points, stroke } = shape else { return false };
+            let ColorRole::Client(_, shade) = stroke.color else { return false };
+            let line = bounds(points);
+            // The wait for a retry starts under the mark of the abort, which is its label's anchor.
+            let shows_on_both_sides = line.left < area.left - 12.0 && line.right > area.right;
+            (line.center().y - y).abs() < 0.01
+                && line.intersects(area)
+                && (shade == Shade::Hatch || shows_on_both_sides)
+        };
+        let has_dot = |left: f64, right: f64| {
+            diagram.shapes.iter().any(|shape| {
+                let Shape::Circle { center, style, .. } = shape else { return false };
+                style.fill == Some(text.color)
+                    && (center.y - y).abs() < 3.0
+                    && (left..right).contains(&center.x)
+            })
+        };
+        let is_anchored = match behind {
+            Shape::Polygon { corners, .. }
+                if bounds(corners).intersects(area)
+                    && diagram.shapes.iter().any(is_interrupted) =>
+            {
+                text.align == Align::Center && bounds(corners).center().distance(text.at) < 0.01
+            }
+            // After a retry, there can be a dot on each side, and an arrow may have moved the label.
+            _ if has_dot(area.left - 10.0, area.right + 10.0) => {
+                text.align != Align::Center && has_dot(text.at.x - 25.0, text.at.x + 25.0)
+            }
+            _ => true,
+        };
+        (!is_anchored).then(|| format!("“{}” leaves its anchor in a narrow font", text.content))
     })
 }
 
@@ -215,7 +252,10 @@ fn find_row_defect(run: &Run, diagram: &Diagram, now: Option<Time>) -> Option<St
         let (row, states) = (row?, states(run));
         diagram.shapes.iter().find_map(|shape| {
             let Shape::Text(text) = shape else { return None };
-            if text.is_centered || text.at.y != row.middle() || text.at.x < diagram.axis_left {
+            if text.at.y != row.middle()
+                || text.at.x < diagram.axis_left
+                || is_in_symbol(diagram, text)
+            {
                 return None;
             }
             let [from, to] = [text.bounds().left, text.bounds().right]

@@ -7,7 +7,7 @@ use locksim_view::diagram::{
     ServerLanes, Shape, Text, handles,
 };
 
-use crate::support::layout::find_layout_defect;
+use crate::support::layout::{find_layout_defect, is_in_symbol};
 use crate::support::menus::menu_runs;
 use crate::support::verdict_of;
 
@@ -68,8 +68,9 @@ fn fenced_read_shows_its_token_next_to_other_tokens() {
         for width in WIDTHS {
             let diagram = draw(query, width);
             // The tokens of writes are on the lane's top edge.
-            let is_on_read =
-                |it: &&Text| it.is_centered && it.at.y > diagram.lanes.storage.data.top;
+            let is_on_read = |text: &&Text| {
+                is_in_symbol(&diagram, text) && text.at.y > diagram.lanes.storage.data.top
+            };
             assert!(texts(&diagram, "34").iter().any(is_on_read), "{query} at {width} px");
         }
     }
@@ -82,7 +83,7 @@ fn label_after_outage_does_not_mention_earlier_renewals() {
         // A label at the start of the bar is indented by 8 px.
         let after_renewals =
             x_at(&diagram, 2_370).max(x_at(&diagram, 60) + 8.5)..x_at(&diagram, 87_000);
-        let is_misplaced = |it: &&Text| after_renewals.contains(&it.at.x);
+        let is_misplaced = |text: &&Text| after_renewals.contains(&text.bounds().left);
         assert!(!texts(&diagram, "renewed").iter().any(is_misplaced), "{width} px");
     }
 }
@@ -248,7 +249,7 @@ fn rejected_token_stops_above_stored_value() {
         let diagram = draw("storage=fencing", width);
         let token = texts(&diagram, "33")
             .into_iter()
-            .find(|text| text.is_centered)
+            .find(|text| is_in_symbol(&diagram, text))
             .expect("the write has a token");
         assert!(token.at.y + diagram.lanes.sizes.token_radius < diagram.lanes.storage.data.top);
     }
@@ -340,7 +341,9 @@ fn etcd_failover_shows_that_rest_of_cluster_keeps_lock() {
         let diagram = draw("scenario=failover", width);
         let (row, failure) = (failover_lanes(&diagram)[1].middle(), x_at(&diagram, 40));
         assert!(
-            texts(&diagram, "A’s lock").iter().any(|it| it.at.y == row && it.at.x > failure),
+            texts(&diagram, "A’s lock")
+                .iter()
+                .any(|text| text.at.y == row && text.bounds().left > failure),
             "{width} px"
         );
     }

@@ -1,6 +1,6 @@
 //! Detection of layout defects in a diagram. The tests of `locksim-check` include this file too.
 
-use locksim_view::diagram::{ColorRole, Diagram, Point, Rect, Shape, StepMarker, Text};
+use locksim_view::diagram::{Align, ColorRole, Diagram, Point, Rect, Shape, StepMarker, Text};
 
 /// Returns the bounding box of a label's glyphs. It is slightly narrower than `Text::bounds`, which
 /// overestimates the width.
@@ -8,6 +8,29 @@ fn glyph_bounds(text: &Text) -> Rect {
     let bounds = text.bounds();
     let inset = bounds.width() * 0.035;
     Rect { left: bounds.left + inset, right: bounds.right - inset, ..bounds }
+}
+
+/// Returns the bounding box of a polygon or a line.
+pub fn bounds(points: &[Point]) -> Rect {
+    points.iter().fold(Rect::around(points[0], 0.0, 0.0), |area, &Point { x, y }| {
+        Rect::new(area.left.min(x), area.top.min(y), area.right.max(x), area.bottom.max(y))
+    })
+}
+
+/// Returns whether a text is centered in a marker, token, invoice or speech bubble of its own.
+pub fn is_in_symbol(diagram: &Diagram, text: &Text) -> bool {
+    let is_outlined = |pair: &[Shape]| match pair {
+        [Shape::Circle { center, .. }, Shape::Text(next)] => next == text && *center == text.at,
+        [Shape::Polygon { corners, style }, Shape::Text(next)] => {
+            next == text
+                && style.stroke.is_some()
+                && bounds(corners).center().distance(text.at) < 0.01
+        }
+        _ => false,
+    };
+    // Only the number of a marker has the color of the page.
+    text.align == Align::Center
+        && (text.color == ColorRole::Background || diagram.shapes.windows(2).any(is_outlined))
 }
 
 /// Returns whether two areas overlap by more than a pixel.
@@ -98,12 +121,13 @@ pub fn find_layout_defect(diagram: &Diagram, is_at_rest: bool) -> Option<String>
         }
     }
     // Tokens and invoice numbers are deliberately drawn on top of their arrow or marker.
-    let is_on_marker = |text: &&&Text| text.is_centered && text.content.chars().count() <= 5;
+    let is_on_marker =
+        |text: &&&Text| text.content.chars().count() <= 5 && is_in_symbol(diagram, text);
     for (index, shape) in diagram.shapes.iter().enumerate() {
         if let Shape::Line { points, .. } = shape
             && is_arrow_or_axis_break(&diagram.shapes, index)
             && let Some(text) =
-                texts.iter().find(|it| !is_on_marker(it) && crosses(points, glyph_bounds(it)))
+                texts.iter().find(|text| crosses(points, glyph_bounds(text)) && !is_on_marker(text))
         {
             return Some(format!("an arrow or an axis break crosses “{}”", text.content));
         }

@@ -91,7 +91,7 @@ fn wait(frame: &Frame, lane: Lane, client: &ClientAttempt) -> Option<Drawing> {
         ColorRole::Muted,
     )
     .anchored(LabelAnchor::Start(from + 16.0));
-    Some(dots + label(Priority::Optional, waiting.regular().on(ColorRole::Background)))
+    Some(dots + label(Priority::Optional, waiting.regular().on_plate(ColorRole::Background)))
 }
 
 /// Labels a wait that never ends. The label is far to the right, where no write crosses the lane.
@@ -102,7 +102,7 @@ fn blocked(frame: &Frame, mut area: Rect) -> Drawing {
         area.right -= text_width(bubble, frame.font_size() - 1, true) + 24.0;
     }
     let blocked = Label::in_bar(frame, labels::blocked_client(), area, ColorRole::Foreground);
-    label(Priority::Fault, blocked.anchored(anchor).on(ColorRole::Background))
+    label(Priority::Fault, blocked.anchored(anchor).on_plate(ColorRole::Background))
 }
 
 /// Draws a solid bar while a client holds the lock. The bar continues as a dashed red outline
@@ -144,7 +144,7 @@ fn pause(frame: &Frame, lane: Lane, client: &ClientAttempt, pause: Interval) -> 
     let end = if lost - from > 100.0 && to - lost > 110.0 { lost } else { to };
     let paused = Label::in_bar(frame, texts, lane.between(from, end), ColorRole::Foreground)
         .anchored(LabelAnchor::Start(from + 12.0))
-        .on(color(Shade::Faint));
+        .on_plate(color(Shade::Faint));
     let tight = paused.tight().transparent();
     bar + first_label(Priority::Fault, vec![paused.with_snowflake(client.id), tight])
 }
@@ -212,8 +212,10 @@ fn belief(frame: &Frame, lane: Lane, client: &ClientAttempt) -> Option<Drawing> 
     };
     let texts = labels::stale_holder(reason);
     let (from, to) = (frame.x(lost), frame.x(client.hold_ended_at));
-    let large = Label::in_bar(frame, texts, lane.between(from + 3.0, to), ColorRole::Danger)
-        .on(ColorRole::Client(client.id, Shade::Faint));
+    let large = Label::in_bar(frame, texts, lane.between(from + 3.0, to), ColorRole::Danger);
+    let fill = ColorRole::Client(client.id, Shade::Faint);
+    let is_hatched = client.pauses.iter().any(|pause| pause.to > lost);
+    let large = if is_hatched { large.on_plate(fill) } else { large.on(fill) };
     let small =
         large.clone().sized(SMALL_FONT_SIZE).margin(0.0).between(from + 4.0, to - 5.0).regular();
     let fact = Label { texts: labels::lock_lost(), ..small };

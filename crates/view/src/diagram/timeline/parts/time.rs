@@ -8,7 +8,7 @@ use crate::diagram::collision::ObstacleKind;
 use crate::diagram::geometry::{Point, Rect};
 use crate::diagram::metrics::text_width;
 use crate::diagram::palette::ColorRole;
-use crate::diagram::shape::{Shape, Stroke, Style, Text};
+use crate::diagram::shape::{Align, Shape, Stroke, Style, Text};
 use crate::diagram::timeline::drawing::{
     Drawing, Element, Layer, Priority, horizontal, line, obstacle, polygon, rect, request, shape,
     solid, text, vertical,
@@ -138,8 +138,10 @@ fn magnified_band(frame: &Frame, span: Interval) -> Drawing {
         let mut texts = labels::magnified(span.duration()).into_iter();
         if let Some(text) = texts.find(|text| text_width(text, FONT_SIZE, false) < band.width()) {
             let at = Point::new(band.center().x, band.bottom + 13.0);
-            let text =
-                Text { is_centered: true, ..Text::new(text, at, FONT_SIZE, ColorRole::Foreground) };
+            let text = Text {
+                align: Align::Center,
+                ..Text::new(text, at, FONT_SIZE, ColorRole::Foreground)
+            };
 
             drawing += solid(text.bounds()) + shape(Layer::Text, Shape::Text(text));
         }
@@ -188,7 +190,7 @@ fn ticks(frame: &Frame, y: f64, breaks: &[(f64, f64)]) -> Drawing {
         };
         if !breaks.iter().any(is_on_break) {
             let time = Text::new(label, Point::new(left, y + 13.0), FONT_SIZE, ColorRole::Muted);
-            let time = solid(area) + text(Layer::Text, time);
+            let time = solid(area) + text(Layer::Text, time.aligned(Align::toward(x, left, width)));
             drawing += request(
                 Priority::Optional,
                 vec![time.if_free(area.inflated(5.0), ObstacleKind::Solid)],
