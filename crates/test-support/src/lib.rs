@@ -4,6 +4,7 @@
 //! This crate depends only on the model and its parameters, so that a change to the analysis or the
 //! view never recompiles the tests of the model.
 
+pub mod menus;
 mod random;
 pub mod sweep;
 

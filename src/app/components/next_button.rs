@@ -5,7 +5,6 @@ use locksim_check::next_step::{Action, ButtonLabel, Offer};
 
 use crate::app::browser;
 use crate::app::context::{use_mode, use_next_step, use_run, use_url};
-use crate::app::state::run::RunState;
 
 /// The main button. One element pauses, resumes, skips and leads on, so that it keeps the focus.
 #[component]
@@ -18,7 +17,7 @@ pub fn NextButton(
     let (next_step, mode) = (use_next_step(), use_mode());
     run.enable_follow_ups(url.offers("next"));
     let action = move || offer.get().main;
-    let label = label(run, action);
+    let label = use_label(action);
     // An effect that read the mode both directly and through the offer could miss its change.
     let is_reserved = Memo::new(move |_| url.is_compact_figure() && mode.get().is_in_playback());
     Effect::new(move || next_step.replay_deferred());
@@ -47,7 +46,7 @@ pub fn NextButton(
 pub fn AlternativeButton(offer: Memo<Offer>) -> impl IntoView {
     let next_step = use_next_step();
     let action = move || offer.get().alternative;
-    let label = label(use_run(), action);
+    let label = use_label(action);
     let on_click = move |_| {
         next_step.perform(untrack(action));
         browser::focus("[data-id=next]");
@@ -59,17 +58,7 @@ pub fn AlternativeButton(offer: Memo<Offer>) -> impl IntoView {
     }
 }
 
-fn label(
-    run: RunState,
-    action: impl Fn() -> Option<Action> + Send + Sync + 'static,
-) -> Memo<ButtonLabel> {
-    Memo::new(move |_| action().map(|action| label_of(action, run)).unwrap_or_default())
-}
-
-fn label_of(action: Action, run: RunState) -> ButtonLabel {
-    action.label().unwrap_or_else(|| match run.follow_ups().recent() {
-        Some(follow_up) => follow_up.reply.button.clone(),
-        None if run.follow_ups().has_failed() => ButtonLabel::new("What next?", "click to retry"),
-        None => ButtonLabel::new("What next?", "computing …"),
-    })
+fn use_label(action: impl Fn() -> Option<Action> + Send + Sync + 'static) -> Memo<ButtonLabel> {
+    let next_step = use_next_step();
+    Memo::new(move |_| action().and_then(|action| next_step.label(action)).unwrap_or_default())
 }

@@ -1,7 +1,9 @@
 //! Decides what the main button and its alternative do, and carries that out.
 
 use leptos::prelude::*;
-use locksim_check::next_step::{Action, FollowUpAction, Offer, Stage};
+use locksim_check::next_step::{
+    Action, ButtonLabel, FollowUp, FollowUpAction, Offer, Stage, Suggestion,
+};
 use locksim_params::{Params, Query, schema};
 use locksim_view::diagram::live::{can_pause, has_pause};
 use locksim_view::diagram::{Placement, Story};
@@ -33,8 +35,8 @@ pub struct NextStep {
     resizer: Resizer,
     pauser: Pauser,
     mode: Memo<Mode>,
-    /// The activity at the time of a click that is waiting for the worker.
-    deferred: StoredValue<Option<Activity>>,
+    /// A click that is waiting for the worker, and the activity at its time.
+    deferred: StoredValue<Option<(Action, Activity)>>,
 }
 
 impl NextStep {
@@ -88,10 +90,11 @@ impl NextStep {
                     && has_pause(&self.url.run())
                     && (self.run.is_pending() || can_pause(&scene.run))
             }
-            Action::FollowUp => {
-                let follow_up = self.run.follow_ups().recent();
+            Action::FollowUp | Action::Detour => {
                 self.url.offers("next")
-                    && follow_up.is_none_or(|follow_up| self.allows(&follow_up.reply.action))
+                    && self.run.follow_ups().recent().map_or(action == Action::FollowUp, |recent| {
+                        self.suggestion(&recent.reply, action).is_some()
+                    })
             }
             Action::ResumeEarly | Action::Resume | Action::Skip | Action::Reveal => true,
         }
@@ -111,46 +114,68 @@ impl NextStep {
                 self.playback.play(Story::first_fault_ms);
                 self.playback.reveal();
             }
-            Some(Action::FollowUp) => self.follow_up(),
+            Some(action @ (Action::FollowUp | Action::Detour)) => self.follow_up(action),
             None => {}
         }
     }
 
+    /// Returns the label of a button with this action.
+    pub fn label(self, action: Action) -> Option<ButtonLabel> {
+        let follow_ups = self.run.follow_ups();
+        action.label().or_else(|| {
+            Some(match follow_ups.recent() {
+                Some(recent) => self.suggestion(&recent.reply, action)?.button.clone(),
+                None if follow_ups.has_failed() => ButtonLabel::new("What next?", "click to retry"),
+                None => ButtonLabel::new("What next?", "computing …"),
+            })
+        })
+    }
+
     /// Goes to the next step, waiting for the worker to compute it if necessary.
-    fn follow_up(self) {
+    fn follow_up(self, action: Action) {
         let Some(follow_up) = untrack(|| self.run.follow_ups().current()) else {
-            self.deferred.set_value(Some(self.activity()));
+            self.deferred.set_value(Some((action, self.activity())));
             return self.run.follow_ups().send();
         };
-        match &follow_up.reply.action {
-            action if !untrack(|| self.allows(action)) => {}
+        let Some(suggestion) = untrack(|| self.suggestion(&follow_up.reply, action)) else {
+            return;
+        };
+        match &suggestion.action {
             FollowUpAction::ExtendFault => {
                 let losses = follow_up.reply.loss_intervals.clone();
                 self.run.when_ready(move || self.resizer.grow_until_loss(&losses));
             }
             FollowUpAction::ShowRun(query) => self.play(Query::parse(query).0.params),
-            FollowUpAction::StartOver => self.play(Params::default()),
+            FollowUpAction::OpenLesson => drop(window().location().assign("learn.html")),
         }
     }
 
-    /// Returns whether the button may offer `action`. A figure keeps the settings that its author
-    /// has locked, and starts over with Reset instead of with the default run.
-    fn allows(self, action: &FollowUpAction) -> bool {
-        match action {
+    /// Returns what a follow-up suggests for `action`. A figure has no detour, and keeps the
+    /// settings that its author has locked.
+    fn suggestion(self, follow_up: &FollowUp, action: Action) -> Option<&Suggestion> {
+        let suggestion = match (self.url.place(), action) {
+            (Placement::Page, Action::FollowUp) => &follow_up.on_page,
+            (Placement::Page, Action::Detour) => follow_up.detour()?,
+            (Placement::Embedded, Action::FollowUp) => follow_up.in_figure.as_ref()?,
+            _ => return None,
+        };
+        let is_allowed = match &suggestion.action {
             FollowUpAction::ExtendFault => {
                 !self.url.query().view.controls.is_locked(schema::PAUSE.name)
             }
             FollowUpAction::ShowRun(query) => self.url.allows(Query::parse(query).0.run()),
-            FollowUpAction::StartOver => self.url.place() == Placement::Page,
-        }
+            FollowUpAction::OpenLesson => true,
+        };
+        is_allowed.then_some(suggestion)
     }
 
     /// Replays a deferred click if the follow-up has arrived. Call this from an effect.
     pub fn replay_deferred(self) {
         if self.run.follow_ups().current().is_some()
-            && self.deferred.try_update_value(Option::take).flatten() == Some(self.activity())
+            && let Some((action, activity)) = self.deferred.try_update_value(Option::take).flatten()
+            && activity == self.activity()
         {
-            untrack(|| self.follow_up());
+            untrack(|| self.follow_up(action));
         }
     }
 

@@ -44,8 +44,8 @@ for (const [query, moment, verdict, invitation] of [
   ["", "Client B reads", "A’s write is lost.", "Protect A’s write"],
   ["", "Now resume A", "B’s write is lost.", "Protect B’s write"],
   ["storage=fencing", "cannot renew", "Nothing is lost.", "Pause A again"],
-  ["storage=fencing", "Client B reads", "A’s write is lost.", "Close this gap"],
-  ["storage=fencing", "Now resume A", "B’s write is safe.", "only slightly late"],
+  ["storage=fencing", "Client B reads", "A’s write is lost.", "Prevent silent data loss"],
+  ["storage=fencing", "Now resume A", "B’s write is safe.", "Let A try again"],
   ["service=postgres", "never expires", "Nothing is lost.", "session is revoked"],
 ]) {
   test(`resuming ?${query} at “${moment}” gives one link to “${verdict}”`, async ({ page }) => {

@@ -35,6 +35,7 @@ pub fn button_label(step: &NextStep) -> ButtonLabel {
             ButtonLabel { title: describe_benefit(*it), subtitle: describe_remedy(*kind, run) }
         }
         NextStep::ExtendFault => ButtonLabel::new("How long can A pause?", ""),
+        NextStep::Lesson => ButtonLabel::new("Take the lesson", "leases, fencing and failover"),
     }
 }
 
@@ -43,16 +44,17 @@ fn variation_label(variation: Variation, run: &Resolved) -> ButtonLabel {
     let button = ButtonLabel::new;
     let after = format!("after {}", format_duration(params.pause));
     match variation {
-        Variation::FirstRun => button("Start over", "with etcd and a pause"),
+        Variation::Retry => button("Let A try again", "its line is still missing"),
+        Variation::RedlockClockJump => {
+            button("What if a clock jumps?", "on Redlock, which has no tokens")
+        }
         Variation::NextScenario => button(
             &format!("What if {}?", scenario_clause(params.scenario, run)),
             &workload_name(params.workload).to_ascii_lowercase(),
         ),
-
-        Variation::ResumeInFencingGap => button("What if A is only slightly late?", &after),
+        Variation::ResumeInFencingGap => button("What if A resumes before B writes?", &after),
         Variation::SwitchToEtcd => button("What about etcd?", "it persists the lock"),
         Variation::RevokeSession => button("What if A’s session is revoked?", "A is not notified"),
-
         Variation::PauseInsteadOfCrash => button("What if A comes back?", ""),
         Variation::DefaultPause => button("What if A pauses?", ""),
     }
@@ -69,7 +71,6 @@ fn describe_benefit(benefit: Benefit) -> String {
         Benefit::TolerateOutage => "Ride out this outage",
         Benefit::KeepLeadership => "Keep the leader",
         Benefit::FasterFailover => "Fail over faster",
-        Benefit::CloseFencingGap => "Close this gap",
         Benefit::PreventLostUpdate(Some(client)) => return format!("Protect {client}’s write"),
         Benefit::PreventLostUpdate(None) => "Protect their writes",
         Benefit::NoSilentLoss => "Prevent silent data loss",

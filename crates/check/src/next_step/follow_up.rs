@@ -7,17 +7,40 @@ use locksim_model::Duration;
 use locksim_view::diagram::{Handle, handles};
 use serde::{Deserialize, Serialize};
 
-use super::{ButtonLabel, NextStep, Variation, button_label, next_step};
+use super::{ButtonLabel, NextStep, button_label, next_step, step_after_fencing};
 
-/// The next-step button for a run, and the fault durations that cause a lost update.
+/// What to suggest after a run, and the fault durations that cause a lost update.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct FollowUp {
+    /// The main button of the main page, which leads through the experiments to the lesson.
+    pub on_page: Suggestion,
+    /// The main button of a figure, which stays near its run. Where that differs from `on_page`, the
+    /// main page offers it as a [detour](FollowUp::detour).
+    pub in_figure: Option<Suggestion>,
+    /// The fault durations that cause a lost update, as intervals measured from the fault's start.
+    pub loss_intervals: Vec<Interval>,
+}
+
+/// A step that a button offers.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+pub struct Suggestion {
     /// The button's label.
     pub button: ButtonLabel,
     /// The button's action.
     pub action: FollowUpAction,
-    /// The fault durations that cause a lost update, as intervals measured from the fault's start.
-    pub loss_intervals: Vec<Interval>,
+}
+
+impl Suggestion {
+    fn of(step: &NextStep) -> Suggestion {
+        let action = match step {
+            NextStep::NewRun(_, to) | NextStep::Remedy(_, _, to) => {
+                FollowUpAction::ShowRun(to.print())
+            }
+            NextStep::ExtendFault => FollowUpAction::ExtendFault,
+            NextStep::Lesson => FollowUpAction::OpenLesson,
+        };
+        Suggestion { button: button_label(step), action }
+    }
 }
 
 /// The action of the next-step button.
@@ -25,8 +48,8 @@ pub struct FollowUp {
 pub enum FollowUpAction {
     /// Shows the run with this query string.
     ShowRun(String),
-    /// Returns to the default run, because there is nothing more to suggest.
-    StartOver,
+    /// Leaves the page for the lesson.
+    OpenLesson,
     /// Extends the fault until a write is lost.
     ExtendFault,
 }
@@ -39,17 +62,19 @@ impl FollowUp {
             if can_compute_losses(run) { data_loss_ranges(&run.resolved) } else { Vec::new() };
         let can_grow = !loss_intervals.is_empty() && handles(run).iter().any(Handle::is_fault);
         let next = match next_step(run) {
-            NextStep::ExtendFault if !can_grow => NextStep::first_run(),
+            NextStep::ExtendFault if !can_grow => NextStep::Lesson,
             next => next,
         };
-        let action = match next {
-            NextStep::NewRun(Variation::FirstRun, _) => FollowUpAction::StartOver,
-            NextStep::NewRun(_, to) | NextStep::Remedy(_, _, to) => {
-                FollowUpAction::ShowRun(to.print())
-            }
-            NextStep::ExtendFault => FollowUpAction::ExtendFault,
-        };
-        FollowUp { button: button_label(&next), action, loss_intervals }
+        FollowUp {
+            on_page: Suggestion::of(&step_after_fencing(run).unwrap_or(next)),
+            in_figure: (next != NextStep::Lesson).then(|| Suggestion::of(&next)),
+            loss_intervals,
+        }
+    }
+
+    /// Returns the run that the main page's path passes by, such as the gap in fencing.
+    pub fn detour(&self) -> Option<&Suggestion> {
+        self.in_figure.as_ref().filter(|&other| *other != self.on_page)
     }
 }
 
@@ -82,9 +107,9 @@ mod tests {
 
     #[test]
     fn offers_to_extend_safe_pause_until_write_is_lost() {
-        let FollowUp { action, loss_intervals, .. } = follow_up("pause=3");
+        let FollowUp { on_page, loss_intervals, .. } = follow_up("pause=3");
         let first = loss_intervals[0].from.since(Time::ZERO).round_up(Duration::from_millis(100));
-        assert_eq!((action, first), (FollowUpAction::ExtendFault, Duration::from_secs(5)));
+        assert_eq!((on_page.action, first), (FollowUpAction::ExtendFault, Duration::from_secs(5)));
     }
 
     #[test]

@@ -7,7 +7,7 @@ mod offer;
 mod remedies;
 
 pub use button::{ButtonLabel, button_label};
-pub use follow_up::{FollowUp, FollowUpAction};
+pub use follow_up::{FollowUp, FollowUpAction, Suggestion};
 use locksim_analysis::Run;
 use locksim_model::{ClientId, Duration, OutcomeClass, ServiceKind, StorageCheckKind};
 use locksim_params::{Params, Resolved, Scenario, presets};
@@ -24,13 +24,17 @@ pub enum NextStep {
     Remedy(Benefit, RemedyKind, Resolved),
     /// The same run, with the pause extended until a write is lost.
     ExtendFault,
+    /// The lesson, because there is no further run to suggest.
+    Lesson,
 }
 
 /// How a suggested run differs from the current one.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Variation {
-    /// The default run that the page starts with.
-    FirstRun,
+    /// Client A retries after storage has rejected its write.
+    Retry,
+    /// The default run of Redlock with a clock jump.
+    RedlockClockJump,
     /// The next scenario in the list.
     NextScenario,
     /// Client A resumes after B acquires the lock but before B writes.
@@ -45,13 +49,6 @@ pub enum Variation {
     DefaultPause,
 }
 
-impl NextStep {
-    /// Returns the step that leads back to the default run.
-    pub fn first_run() -> NextStep {
-        NextStep::NewRun(Variation::FirstRun, Resolved::default())
-    }
-}
-
 /// Returns the next step to suggest after `run`. Every fix is simulated before it is offered.
 pub fn next_step(run: &Run) -> NextStep {
     if let Some(remedy) = remedies::find_client_remedy(run) {
@@ -62,12 +59,36 @@ pub fn next_step(run: &Run) -> NextStep {
             .map_or(fallback, |it| NextStep::Remedy(it.benefit, it.kind, it.run))
     } else if run.is_recurring() {
         let next = presets::next_scenario(run.params());
-        next.map_or_else(NextStep::first_run, |it| {
-            NextStep::NewRun(Variation::NextScenario, it.resolve())
-        })
+        next.map_or(NextStep::Lesson, |it| NextStep::NewRun(Variation::NextScenario, it.resolve()))
     } else {
         fencing_gap_step(run).unwrap_or_else(|| step_after_update(run))
     }
+}
+
+/// Returns how the main page goes on once fencing has rejected the write of a paused client: to a
+/// retry that completes the file, and from there to a lock without tokens.
+fn step_after_fencing(run: &Run) -> Option<NextStep> {
+    let params = run.params();
+    let is_fenced_pause = params.scenario == Scenario::Pause
+        && params.storage == StorageCheckKind::Fencing
+        && !run.is_recurring()
+        && run.trace.outcome.class() == OutcomeClass::Protected;
+    if !is_fenced_pause {
+        return None;
+    }
+    let has_all_lines = |run: &Run| {
+        let last = run.accepted_writes.last();
+        run.overwritten_clients().is_empty()
+            && last.is_some_and(|last| last.authors.len() == run.first_attempts.len())
+    };
+    let retry = try_simulate(Params { retry_work: true, ..*params })
+        .filter(|retry| !has_all_lines(run) && has_all_lines(retry));
+    let (service, scenario) = (ServiceKind::Redlock, Scenario::ClockJump);
+    let redlock = Params { service, scenario, ..Params::default() };
+    Some(match retry {
+        Some(retry) => NextStep::NewRun(Variation::Retry, retry.resolved),
+        None => NextStep::NewRun(Variation::RedlockClockJump, redlock.resolve()),
+    })
 }
 
 /// Suggests a pause that causes a lost write despite fencing. This is possible if clients send the
@@ -99,24 +120,22 @@ fn step_after_update(run: &Run) -> NextStep {
         return NextStep::NewRun(Variation::SwitchToEtcd, etcd.resolved);
     }
     if !run.setup().profile().has_lease() {
-        return match is_checked || params.scenario == Scenario::Revoke {
-            true => NextStep::first_run(),
-            false => NextStep::NewRun(
-                Variation::RevokeSession,
-                default.edit(|it| it.scenario = Scenario::Revoke),
-            ),
-        };
+        if is_checked || params.scenario == Scenario::Revoke {
+            return NextStep::Lesson;
+        }
+        let revoked = default.edit(|params| params.scenario = Scenario::Revoke);
+        return NextStep::NewRun(Variation::RevokeSession, revoked);
     }
     let is_protected =
         !run.rejected_writes.is_empty() || params.scenario == Scenario::Pause && is_checked;
     if is_protected {
-        NextStep::first_run()
+        NextStep::Lesson
     } else if a.crashed_at.is_some() {
         NextStep::NewRun(Variation::PauseInsteadOfCrash, default)
     } else if params.scenario == Scenario::Pause {
         NextStep::ExtendFault
     } else if !a.pauses.is_empty() {
-        NextStep::first_run()
+        NextStep::Lesson
     } else {
         NextStep::NewRun(Variation::DefaultPause, default)
     }

@@ -40,10 +40,12 @@ pub enum Action {
     Reveal,
     /// Does what the run's [`FollowUp`](super::FollowUp) suggests.
     FollowUp,
+    /// Takes the follow-up's [detour](super::FollowUp::detour).
+    Detour,
 }
 
 impl Action {
-    /// Returns the label, or `None` for a follow-up, which has its own.
+    /// Returns the label, or `None` for a follow-up or a detour, which has its own.
     pub fn label(self) -> Option<ButtonLabel> {
         let (title, subtitle) = match self {
             Action::Pause => ("Pause A yourself", "like a long garbage collection"),
@@ -52,7 +54,7 @@ impl Action {
             Action::Resume => ("Resume A", "it has noticed nothing"),
             Action::Skip => ("Skip to the end", ""),
             Action::Reveal => ("Show what really happened", ""),
-            Action::FollowUp => return None,
+            Action::FollowUp | Action::Detour => return None,
         };
         Some(ButtonLabel::new(title, subtitle))
     }
@@ -81,7 +83,7 @@ impl Offer {
             Stage::ClockStopped => &[Action::Resume],
             Stage::Playback => &[Action::Skip],
             Stage::ResumedEarly => &[Action::PauseLonger, Action::FollowUp],
-            Stage::Played => &[Action::FollowUp, Action::Pause],
+            Stage::Played => &[Action::FollowUp, Action::Detour, Action::Pause],
             Stage::ClientView => &[Action::Reveal],
             Stage::Question => &[],
         };
@@ -95,7 +97,7 @@ mod tests {
     use super::*;
 
     fn offer(stage: Stage) -> Offer {
-        Offer::at(stage, |_| true)
+        Offer::at(stage, |action| action != Action::Detour)
     }
 
     #[test]
@@ -118,6 +120,11 @@ mod tests {
         assert_eq!(offer(Stage::Unplayed).alternative, Some(Action::FollowUp));
         assert_eq!(offer(Stage::ResumedEarly).alternative, Some(Action::FollowUp));
         assert_eq!(offer(Stage::Played).alternative, Some(Action::Pause));
+    }
+
+    #[test]
+    fn detour_takes_the_link_of_a_played_run() {
+        assert_eq!(Offer::at(Stage::Played, |_| true).alternative, Some(Action::Detour));
     }
 
     #[test]

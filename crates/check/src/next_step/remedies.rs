@@ -34,8 +34,6 @@ pub enum Benefit {
     KeepLeadership,
     /// The next client acquires the lock sooner.
     FasterFailover,
-    /// Fencing tokens protect the data at all times.
-    CloseFencingGap,
     /// The given client's write is no longer lost. The client is `None` if several clients lost
     /// writes.
     PreventLostUpdate(Option<ClientId>),
@@ -190,12 +188,12 @@ pub fn find_storage_remedy(run: &Run) -> Option<Remedy> {
             .last()
             .is_some_and(|last| overwritten.iter().all(|it| last.authors.contains(it)))
     };
-    // If a write was lost despite fencing, describe the fix as closing that gap in the protection.
+    // If a write was lost despite fencing, completing it comes before replacing it.
     let closing = safe.iter().find(|(_, run)| {
         was_fenced && matches!(run.setup().check, StorageCheck::Fencing { on_reads: true, .. })
     });
     let only_client = overwritten.first().copied().filter(|_| overwritten.len() == 1);
-    let (benefit, (kind, run)) = (closing.map(|it| (Benefit::CloseFencingGap, it)))
+    let (benefit, (kind, run)) = (closing.map(|it| (Benefit::NoSilentLoss, it)))
         .or_else(|| {
             safe.iter()
                 .find(|(_, run)| keeps(run))

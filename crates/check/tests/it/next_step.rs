@@ -4,9 +4,59 @@ use locksim_analysis::Run;
 use locksim_check::next_step::{
     Benefit, FollowUp, FollowUpAction, NextStep, button_label, next_step,
 };
-use locksim_params::{Keyword, Query};
+use locksim_model::{Duration, Time};
+use locksim_params::{Keyword, Query, Resolved};
+use locksim_test_support::menus::menu_columns;
 use locksim_test_support::{any_setups, mixed_setups, query_string, run_query, sample, sweep};
 use locksim_view::diagram::Scene;
+use locksim_view::diagram::live::{LivePause, can_pause, stand_in};
+
+/// Presses the main button whenever it is prominent, and returns its titles after the reader's pause.
+fn path_to_lesson(mut current: Resolved) -> Vec<String> {
+    if can_pause(&Run::of(&current))
+        && let Some(live) = LivePause::new(&Run::of(&stand_in(&current)))
+    {
+        current = current.edit(|params| params.pause = live.pause_at(live.duration_ms));
+    }
+    let (mut visited, mut titles) = (Vec::new(), Vec::new());
+    loop {
+        assert!(!visited.contains(&current.print()) && visited.len() < 30, "{visited:#?}");
+        visited.push(current.print());
+        let FollowUp { on_page, loss_intervals, .. } = FollowUp::of(&Run::of(&current));
+        titles.push(on_page.button.title);
+        current = match on_page.action {
+            FollowUpAction::ShowRun(query) => *Query::parse(&query).0.run(),
+            FollowUpAction::ExtendFault => current.edit(|params| {
+                let first_loss = loss_intervals[0].from.since(Time::ZERO);
+                params.pause = first_loss.round_up(Duration::from_millis(100));
+            }),
+            FollowUpAction::OpenLesson => return titles,
+        };
+    }
+}
+
+#[test]
+fn first_page_leads_through_fencing_the_retry_and_redlock_to_the_lesson() {
+    assert_eq!(
+        path_to_lesson(Resolved::default()).join(" > "),
+        "Protect B’s write > Let A try again > What if a clock jumps? > Protect A’s write > Take the lesson"
+    );
+}
+
+#[test]
+fn each_run_of_the_menus_leads_to_the_lesson_without_repeating_a_run() {
+    for run in menu_columns().into_iter().flat_map(|column| column.runs) {
+        path_to_lesson(run);
+    }
+}
+
+#[test]
+fn gap_in_fencing_is_a_detour_on_the_page_and_the_next_step_of_a_figure() {
+    let follow_up = FollowUp::of(&Run::of(&run_query("storage=fencing").resolved));
+    for suggestion in [follow_up.detour(), follow_up.in_figure.as_ref()] {
+        assert_eq!(suggestion.unwrap().button.title, "What if A resumes before B writes?");
+    }
+}
 
 #[test]
 fn suggested_fix_improves_outcome() {
@@ -48,7 +98,7 @@ fn serialized_follow_up_leads_to_verified_run() {
             sent
         );
         if let (NextStep::Remedy(_, _, tried), FollowUpAction::ShowRun(shown)) =
-            (next_step(&run), sent.action)
+            (next_step(&run), sent.on_page.action)
         {
             let shown = Run::of(Query::parse(&shown).0.run());
             assert!(

@@ -1,46 +1,8 @@
 //! The runs that most visitors see: those that the menus offer.
 
 use locksim_analysis::Run;
-use locksim_model::{ServiceKind, StorageCheckKind, WorkloadKind};
-use locksim_params::presets::{ChoiceTracker, UserChoice};
-use locksim_params::{Keyword, Params, Scenario};
-
-/// The runs of one scenario, with or without fencing, on every service that allows that.
-pub struct Column {
-    pub name: String,
-    pub runs: Vec<Run>,
-}
-
-/// Returns what a visitor reaches by choosing a service, a workload and a scenario, and by then
-/// switching fencing on.
-pub fn menu_columns() -> Vec<Column> {
-    let mut columns = Vec::new();
-    for &workload in WorkloadKind::ALL {
-        for scenario in Scenario::for_workload(workload) {
-            for storage in [StorageCheckKind::Unchecked, StorageCheckKind::Fencing] {
-                let choose = |&service: &ServiceKind| {
-                    let mut tracker = ChoiceTracker::default();
-                    let choices = [
-                        UserChoice::Service(service),
-                        UserChoice::Workload(workload),
-                        UserChoice::Scenario(scenario),
-                    ];
-                    let params = (choices.into_iter())
-                        .fold(Params::default(), |params, choice| tracker.apply(&params, choice));
-                    (params.supports_storage_check(storage))
-                        .then(|| Run::of(&Params { storage, ..params }.resolve()))
-                };
-                let name = [workload.keyword(), scenario.keyword(), storage.keyword()].join(", ");
-                columns.push(Column {
-                    name,
-                    runs: ServiceKind::ALL.iter().filter_map(choose).collect(),
-                });
-            }
-        }
-    }
-    columns
-}
+use locksim_test_support::menus::menu_columns;
 
 pub fn menu_runs() -> impl Iterator<Item = Run> {
-    menu_columns().into_iter().flat_map(|column| column.runs)
+    menu_columns().into_iter().flat_map(|column| column.runs).map(|run| Run::of(&run))
 }

@@ -5,10 +5,11 @@ use std::mem::discriminant;
 
 use locksim_analysis::explanation::{Chain, Ending, StepKind};
 use locksim_analysis::{Run, explain};
+use locksim_test_support::menus::{Column, menu_columns};
 use locksim_test_support::query_string;
 use locksim_view::text::{line_of_event, step_log};
 
-use crate::support::menus::{Column, menu_columns, menu_runs};
+use crate::support::menus::menu_runs;
 use crate::support::verdict_of;
 
 /// Runs with the same explanation share an entry, so that a reviewer reads it only once.
@@ -17,7 +18,7 @@ fn explanations_of_all_menu_runs_match_snapshot() {
     let mut text = String::new();
     for Column { name, runs } in menu_columns() {
         let mut entries: Vec<(String, String)> = Vec::new();
-        for run in runs {
+        for run in runs.iter().map(Run::of) {
             let query = format!("?{}\n", query_string(run.params()));
             let verdict = verdict_of(&run).to_string().replace('\u{a0}', " ");
             match entries.iter_mut().find(|(_, other)| *other == verdict) {
