@@ -8,7 +8,7 @@ use locksim_view::course::{LessonPosition, LessonQuery, TAKEAWAYS};
 use locksim_view::diagram::{Placement, Scene};
 use locksim_view::embed::Host;
 
-use super::guide::example_snippet;
+use super::guide::{HOST_POLICY, example_snippet};
 use super::reference::{aliases_table, attributes_table, events_table, grouped_keys_markdown};
 
 /// Returns the path and updated content of each Markdown document that has generated sections. Such
@@ -36,6 +36,7 @@ pub fn updated_documents(root: &Path) -> io::Result<Vec<(String, String)>> {
     let embedding = [
         ("element", snippet(Host::Html)),
         ("iframe", snippet(Host::Iframe)),
+        ("policy", format!("```text\n{HOST_POLICY}\n```\n")),
         ("attributes", attributes_table().markdown()),
         ("events", events_table().markdown()),
     ];

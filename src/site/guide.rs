@@ -7,6 +7,11 @@ use locksim_view::embed::{EmbedOptions, Host, snippet};
 /// A placeholder for the URL where the site is hosted.
 const EXAMPLE_SITE_URL: &str = "https://your.host/locks/";
 
+/// All that a host page's content security policy must allow for the element and the iframe.
+pub const HOST_POLICY: &str = "Content-Security-Policy: default-src 'self'; script-src 'self' \
+    https://your.host/locks/ 'unsafe-inline' 'wasm-unsafe-eval'; style-src 'self' 'unsafe-inline'; \
+    img-src 'self' data:; worker-src 'self' blob:; frame-src 'self' https://your.host/locks/";
+
 /// The query used in the examples.
 const EXAMPLE_QUERY: &str = "service=redlock&scenario=clock-jump";
 

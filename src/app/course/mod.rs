@@ -145,7 +145,7 @@ fn Task(
         </ResultStrip>
         <Show when=move || grader.is_solved()><p class="takeaway">{exercise.takeaway}</p></Show>
         {move || grader.grade.get()?.bounds.map(|bounds| view! { <p class="small"><b>"Search bounds: "</b>{bounds}</p> })}
-        <Help number exercise />
+        <Help number exercise grader />
     }
 }
 
@@ -153,7 +153,7 @@ fn Task(
 #[component]
 fn Controls(exercise: &'static Exercise) -> impl IntoView {
     let faults = match exercise.goal {
-        Goal::Break(bounds) => Some(view! { <Faults bounds /> }),
+        Goal::Break(bounds) => Some(view! { <Faults bounds controls=exercise.fault_controls /> }),
         Goal::Defend(_) | Goal::ShortestLease => None,
     };
     view! { <div class="controls"><Settings keys=exercise.editable_keys.into() /> {faults}</div> }
@@ -162,7 +162,7 @@ fn Controls(exercise: &'static Exercise) -> impl IntoView {
 /// The hints, which are revealed one at a time, and the "This is impossible" and "Start over"
 /// buttons.
 #[component]
-fn Help(number: u8, exercise: &'static Exercise) -> impl IntoView {
+fn Help(number: u8, exercise: &'static Exercise, grader: Grader) -> impl IntoView {
     let (url, navigator) = (use_url(), use_navigator());
     let (shown, count) = (RwSignal::new(0), exercise.hints.len());
     let hints = move || {
@@ -178,14 +178,18 @@ fn Help(number: u8, exercise: &'static Exercise) -> impl IntoView {
         shown if shown < count => "Another hint",
         _ => "Hide hints",
     };
-    let claim = move |_| navigator.edit_view(|view| view.impossible = true);
+    let claim = move |_| {
+        navigator.edit_view(|view| view.impossible = true);
+        // The button goes if the claim is right.
+        browser::focus_in_place("#simulator .play");
+    };
     let restart =
         move |_| navigator.navigate(Change::Step, answer_query(url, number, Query::default()));
     view! {
         <ol class="hints" aria-live="polite">{hints}</ol>
         <p class="row">
             <button class="btn" on:click=move |_| shown.update(|shown| *shown = (*shown + 1) % (count + 1))>{label}</button>
-            <button class="btn" hidden=!matches!(exercise.goal, Goal::Break(_)) on:click=claim>"This is impossible"</button>
+            <button class="btn" hidden=move || grader.is_solved() || !matches!(exercise.goal, Goal::Break(_)) on:click=claim>"This is impossible"</button>
             <button class="txt" on:click=restart>"Start over"</button>
         </p>
     }

@@ -141,3 +141,12 @@ test("Escape does not close the fault editor of an exercise", async ({ page }) =
   await add.click();
   await expect(page.getByRole("combobox", { name: "Fault type" })).toHaveCount(1);
 });
+
+test("the first exercise offers only the duration, and no claim once it is solved", async ({ page }) => {
+  await page.goto("exercises.html?exercise=1");
+  await expect(page.getByRole("slider")).toHaveAccessibleName("Duration: Client A pauses");
+  await page.locator(".controls :is(input, select, button):visible").fill("8");
+  await page.keyboard.press("Enter");
+  await expect(caption(page)).toContainText("Solved.");
+  await expect(page.getByRole("button", { name: "This is impossible" })).toBeHidden();
+});

@@ -265,3 +265,16 @@ test("a figure without the attribute has no such button, and does not fetch the 
   await expect(figure.caption).toContainText("acquires the lock");
   expect(requests.filter((url) => url.includes("cards"))).toEqual([]);
 });
+
+test("the snippet has the state view exactly while the reader sees it", async ({ page }) => {
+  const [share, snippet] = [page.getByRole("button", { name: "Share" }), page.getByLabel("Embed code")];
+  await open(page);
+  await main(page).click();
+  await expect(page.locator(".cards")).toBeVisible();
+  await share.click();
+  await expect(snippet).toHaveValue(/state="on"/);
+  await page.keyboard.press("Escape");
+  await page.getByRole("button", { name: "Hide the state" }).click();
+  await share.click();
+  await expect(snippet).not.toHaveValue(/state=/);
+});

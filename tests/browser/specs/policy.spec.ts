@@ -3,7 +3,7 @@
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
 import { expect, type Page, type Request, test } from "@playwright/test";
-import { serveFolder } from "../host";
+import { Figure, openHost, SCRIPT, serveFolder } from "../host";
 import { DIST } from "../release";
 import { caption, collectErrors, open, useTool } from "../simulator";
 
@@ -146,5 +146,16 @@ test("a figure runs in a sandbox with an opaque origin, from a server without CO
   const content = page.frameLocator("iframe");
   await content.locator(".cap").click();
   await expect(content.locator("canvas")).toBeVisible();
+  expect(errors).toEqual([]);
+});
+
+test("a figure causes no violation under the header that the embedding guide offers", async ({ page, baseURL }) => {
+  const guide = readFileSync(new URL("../../../docs/embedding.md", import.meta.url), "utf8");
+  const [, policy] = /^Content-Security-Policy: (.+)$/m.exec(guide)!;
+  const errors = await collectViolations(page);
+  await openHost(page, baseURL!, `${SCRIPT}<lock-simulator state="on" controls="next"></lock-simulator>`, policy);
+  const { content } = new Figure(page);
+  await content.getByRole("button", { name: "Protect B’s write" }).click({ timeout: 20_000 });
+  await expect(content.locator(".cards")).toBeVisible();
   expect(errors).toEqual([]);
 });

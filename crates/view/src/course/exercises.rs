@@ -10,8 +10,8 @@ use locksim_model::search::{Bounds, FaultKinds};
 use locksim_model::{FaultKind, Property};
 use locksim_params::schema::{FENCE_READS, LEASE, STORAGE};
 
-use super::Exercise;
 use super::Goal::{Break, Defend, ShortestLease};
+use super::{Exercise, FaultControls};
 
 /// The fault kinds that several exercises allow. They are listed here so that a change to the
 /// search defaults does not affect existing homework.
@@ -28,6 +28,7 @@ pub static EXERCISES: &[Exercise] = &[
         task: "Clients A and B each add a line to a file under a 5\u{a0}s lease. Change A’s pause so that a line is lost.",
         start_query: "scenario=custom&faults=pause:A:work~0.25:1",
         editable_keys: &[],
+        fault_controls: FaultControls::Duration,
         goal: Break(bounds(LostUpdate, 1, &[Pause])),
         hints: &[
             "Client B waits as long as A holds the lock. What frees the lock while A is paused?",
@@ -40,6 +41,7 @@ pub static EXERCISES: &[Exercise] = &[
         task: "Now each client checks its lease before it writes and aborts if the lease has expired. Use a single pause to cause data loss anyway.",
         start_query: "check=on&abort=on&scenario=custom&faults=pause:A:work~0.25:2",
         editable_keys: &[],
+        fault_controls: FaultControls::All,
         goal: Break(bounds(LostUpdate, 1, &[Pause])),
         hints: &[
             "The check and the write are separate steps.",
@@ -52,6 +54,7 @@ pub static EXERCISES: &[Exercise] = &[
         task: "The lock is a Redis key with a 5\u{a0}s lease. Cause data loss with a single fault that is not a pause.",
         start_query: "service=redis&scenario=normal",
         editable_keys: &[],
+        fault_controls: FaultControls::All,
         goal: Break(bounds(
             LostUpdate,
             1,
@@ -78,6 +81,7 @@ pub static EXERCISES: &[Exercise] = &[
         task: "Client A works for 40\u{a0}s and renews its etcd lease each time a third of it has elapsed. Find the shortest lease, in whole seconds, that lets A keep the lock through any 12\u{a0}s pause.",
         start_query: "scenario=normal&pause=12&work=40",
         editable_keys: &[&LEASE],
+        fault_controls: FaultControls::All,
         goal: ShortestLease,
         hints: &[
             "In the worst case, the pause starts just before a renewal. How much of the lease is left then?",
@@ -90,6 +94,7 @@ pub static EXERCISES: &[Exercise] = &[
         task: "Storage checks fencing tokens. Cause data loss with a single pause.",
         start_query: "storage=fencing&scenario=custom&faults=pause:A:work~0.25:8",
         editable_keys: &[],
+        fault_controls: FaultControls::All,
         goal: Break(bounds(LostUpdate, 1, &[Pause])),
         hints: &[
             "Storage rejects token 33 only after it has seen 34. When does it first see 34?",
@@ -102,6 +107,7 @@ pub static EXERCISES: &[Exercise] = &[
         task: "Now defend the lock. A search attacks it with up to two faults. Configure storage so that no data is lost.",
         start_query: "scenario=normal&storage=fencing",
         editable_keys: &[&STORAGE, &FENCE_READS],
+        fault_controls: FaultControls::All,
         goal: Defend(bounds(LostUpdate, 2, COMMON_FAULTS)),
         hints: &[
             "In the attack, one client writes between the other client’s read and write.",
@@ -114,6 +120,7 @@ pub static EXERCISES: &[Exercise] = &[
         task: "Redis has a replica that lags by 0.1\u{a0}s. A lease is valid for 5\u{a0}s after it is granted, or until it is released. Use a single fault to give A and B valid leases at the same time.",
         start_query: "service=redis&scenario=normal",
         editable_keys: &[],
+        fault_controls: FaultControls::All,
         goal: Break(bounds(
             LeaseOverlap,
             1,
@@ -130,6 +137,7 @@ pub static EXERCISES: &[Exercise] = &[
         task: "Redlock has three servers here, and a client needs two of them to acquire a 5\u{a0}s lease. Use up to two faults to give A and B valid leases at the same time.",
         start_query: "service=redlock&scenario=normal&nodes=3",
         editable_keys: &[],
+        fault_controls: FaultControls::All,
         goal: Break(bounds(LeaseOverlap, 2, COMMON_FAULTS)),
         hints: &[
             "Client B needs two servers without A’s key while A is still working. Client A finishes after 0.6\u{a0}s.",
@@ -143,6 +151,7 @@ pub static EXERCISES: &[Exercise] = &[
         task: "Now the lock is in etcd. Use up to two faults to give A and B valid leases at the same time. Start with an attack that works on Redis.",
         start_query: "scenario=normal",
         editable_keys: &[],
+        fault_controls: FaultControls::All,
         goal: Break(bounds(LeaseOverlap, 2, COMMON_FAULTS)),
         hints: &[
             "Try what worked with Redis. What does etcd’s new leader know?",
@@ -155,6 +164,7 @@ pub static EXERCISES: &[Exercise] = &[
         task: "A Redis counter issues fencing tokens, and the replica lags by 0.1\u{a0}s. Storage checks tokens on both reads and writes. Cause data loss with a single fault.",
         start_query: "service=redis&scenario=normal&storage=fencing&fence-reads=on&token=incr",
         editable_keys: &[],
+        fault_controls: FaultControls::All,
         goal: Break(bounds(
             LostUpdate,
             1,
@@ -171,6 +181,7 @@ pub static EXERCISES: &[Exercise] = &[
         task: "Once a minute, A and B both request the lock. The winner sends that minute’s email and holds the lock for at least 10\u{a0}s. Use a single pause to make both send the same email.",
         start_query: "service=redis&workload=cron&lease=30&hold=10&scenario=custom&faults=pause:A:work~0.25:8",
         editable_keys: &[],
+        fault_controls: FaultControls::All,
         goal: Break(bounds(Duplicate, 1, &[Pause])),
         hints: &[
             "Client B requests the lock only once, at 0.25\u{a0}s. What if that request came later?",
@@ -183,6 +194,7 @@ pub static EXERCISES: &[Exercise] = &[
         task: "The lock has a 5\u{a0}s lease, which a background thread (the watchdog) renews. Use a single fault to make a client wait forever.",
         start_query: "service=redis&renew=on&scenario=custom&faults=crash:A:work~0.25",
         editable_keys: &[],
+        fault_controls: FaultControls::All,
         goal: Break(bounds(Stuck, 1, &[Pause, Crash, Hang, Shutdown])),
         hints: &[
             "A crash or a pause also stops the watchdog, so the lease expires.",
@@ -195,6 +207,7 @@ pub static EXERCISES: &[Exercise] = &[
         task: "Client A is the leader: it holds the lock and renews it every 10\u{a0}s. It steps down if renewal keeps failing for 4\u{a0}s. Use a single etcd outage to make it step down.",
         start_query: "workload=leader&lease=30&deadline=4&scenario=custom&faults=outage:service:1:6",
         editable_keys: &[],
+        fault_controls: FaultControls::All,
         goal: Break(bounds(Stepdown, 1, &[Outage])),
         hints: &[
             "Client A does not notice an outage that falls between two renewals.",

@@ -34,12 +34,24 @@ pub struct Exercise {
     /// The URL parameters that students may change. Whether they may also change the faults depends
     /// on the goal.
     pub editable_keys: &'static [&'static Key],
+    /// What the page offers for editing faults. Grading accepts any faults that the goal allows.
+    pub fault_controls: FaultControls,
     /// The condition for solving the exercise.
     pub goal: Goal,
     /// Hints, ordered from the most subtle to the most explicit.
     pub hints: &'static [&'static str],
     /// The takeaway shown once the exercise is solved. It must be true of every solution.
     pub takeaway: &'static str,
+}
+
+/// How much of the fault editor is shown.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub enum FaultControls {
+    /// Everything that adds, changes or removes a fault.
+    #[default]
+    All,
+    /// Only the duration of each fault.
+    Duration,
 }
 
 /// The condition for solving an exercise.

@@ -31,13 +31,14 @@ pub const SWITCH_STATES: &[StorageCheckKind] =
 
 /// Returns the sentence that introduces the workload and the kind of lock to a first-time user.
 pub fn premise(setup: &Setup) -> String {
-    let lock = match (setup.profile().has_lease(), setup.profile().expires()) {
+    let (has_lease, expires) = (setup.profile().has_lease(), setup.profile().expires());
+    let lock = match (has_lease, expires) {
         (false, _) => "a lock tied to its connection",
         (true, false) => "a lock that never expires",
         (true, true) => "a lease (a lock that expires)",
     };
     match setup.workload.kind() {
-        WorkloadKind::Update if setup.profile().expires() => {
+        WorkloadKind::Update if has_lease && expires => {
             "Clients take turns editing a file. Their lock is a lease: it expires, so a crashed client cannot keep it.".into()
         }
         WorkloadKind::Update => {

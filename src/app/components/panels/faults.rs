@@ -12,6 +12,7 @@ use locksim_model::event::Node;
 use locksim_model::search::Bounds;
 use locksim_model::{Duration, Extent, Fault, Time};
 use locksim_params::{Resolved, Value, ValueKind, faults, ranges};
+use locksim_view::course::FaultControls;
 use locksim_view::text::editor::{anchor_label, fault_option_labels, target_name};
 use overlay::Overlay;
 use search::Search;
@@ -26,6 +27,7 @@ use crate::app::state::url::Change;
 #[derive(Clone, Copy)]
 struct Editor {
     navigator: Navigator,
+    controls: FaultControls,
     /// The faults of the run, with the time at which each one starts.
     times: Memo<FaultTimes>,
     /// The validation errors for the user's most recent edit.
@@ -62,6 +64,7 @@ pub fn Faults(
     /// The kinds and number of faults that an exercise allows.
     #[prop(optional)]
     bounds: Option<Bounds>,
+    #[prop(optional)] controls: FaultControls,
 ) -> impl IntoView {
     let (url, player) = (use_url(), use_player());
     let (panels, navigator) = (use_panels(), use_navigator());
@@ -82,7 +85,7 @@ pub fn Faults(
         }
     });
     let errors = RwSignal::new(Vec::new());
-    let editor = Editor { navigator, times, errors };
+    let editor = Editor { navigator, controls, times, errors };
     let count = Memo::new(move |_| times.with(|times| times.faults().count()));
     let is_full = move || times.with(|times| times.with_fault(next_default_fault(times)).is_none());
     // Focus the new fault, because this button is disabled or hidden once no more faults can be
@@ -163,25 +166,28 @@ fn FaultRow(editor: Editor, index: usize) -> impl IntoView {
         editor.apply(Change::Step, times.with_untracked(|times| times.without_fault(index)));
         request_animation_frame(|| browser::focus_in_place("[data-id=add-fault]"));
     };
+    let target_index = Signal::derive(move || {
+        targets().iter().position(|&other| Some(other) == target()).unwrap_or_default()
+    });
+    let kind_index = Signal::derive(move || fault.get().map_or(0, |fault| fault.kind_index));
+    let description = move || {
+        let (target, kind) = (target_index.get(), kind_index.get());
+        Some(format!("{} {}", names().get(target)?, kind_labels().get(kind)?))
+    };
+    let subject = match editor.controls {
+        FaultControls::Duration => description.into_any(),
+        FaultControls::All => view! {
+            <IndexSelect label="Fault target" labels=Signal::derive(names) chosen=target_index choose=choose_target />
+            " "
+            <IndexSelect label="Fault type" labels=Signal::derive(kind_labels) chosen=kind_index choose=move |kind| editor.edit(Change::Step, index, FaultEdit::Kind(kind)) />
+            " " <StartInput editor index fault />
+        }
+        .into_any(),
+    };
     view! {
         <li>
             <span>
-                <IndexSelect
-                    label="Fault target"
-                    labels=Signal::derive(names)
-                    chosen=Signal::derive(move || {
-                        targets().iter().position(|&other| Some(other) == target()).unwrap_or_default()
-                    })
-                    choose=choose_target
-                />
-                " "
-                <IndexSelect
-                    label="Fault type"
-                    labels=Signal::derive(kind_labels)
-                    chosen=Signal::derive(move || fault.get().map_or(0, |fault| fault.kind_index))
-                    choose=move |kind| editor.edit(Change::Step, index, FaultEdit::Kind(kind))
-                />
-                " " <StartInput editor index fault />
+                {subject}
                 {preposition}
                 <span hidden=move || duration().is_none()>
                     <SecondsInput
@@ -194,7 +200,7 @@ fn FaultRow(editor: Editor, index: usize) -> impl IntoView {
                 </span> "."
                 <small>{no_effect_note}</small>
             </span>
-            <button class="icon-btn" aria-label="Remove this fault" on:click=remove>"×"</button>
+            <button class="icon-btn" aria-label="Remove this fault" hidden=editor.controls == FaultControls::Duration on:click=remove>"×"</button>
         </li>
     }
 }

@@ -75,6 +75,11 @@ impl Format {
 #[component]
 pub fn Share() -> impl IntoView {
     let (panels, choices) = (use_panels(), RwSignal::new(EmbedOptions::new(Host::Html)));
+    // The figure has what the reader sees, until the reader chooses otherwise in the dialog.
+    let mode = use_mode();
+    let shows_cards = Memo::new(move |_| mode.get().shows_cards());
+    choices.write().has_state_view = shows_cards.get_untracked();
+    Effect::new(move || choices.write().has_state_view = shows_cards.get());
     move || panels.is_sharing().then(|| view! { <Exports choices /> })
 }
 

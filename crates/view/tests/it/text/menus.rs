@@ -7,7 +7,7 @@ use locksim_analysis::explanation::{Chain, Ending, StepKind};
 use locksim_analysis::{Run, explain};
 use locksim_test_support::menus::{Column, menu_columns};
 use locksim_test_support::query_string;
-use locksim_view::text::{line_of_event, step_log};
+use locksim_view::text::{line_of_event, premise, step_log};
 
 use crate::support::menus::menu_runs;
 use crate::support::verdict_of;
@@ -113,5 +113,12 @@ fn every_step_of_menu_run_marks_log_line_of_same_time_or_kind() {
             let is_same_kind = discriminant(&marked.kind) == discriminant(&event.kind);
             assert!(marked.at == event.at || is_same_kind, "{query}: {} {}", step.text, line.text);
         }
+    }
+}
+
+#[test]
+fn premise_names_no_lease_above_a_lock_that_has_none() {
+    for run in menu_runs().filter(|run| !run.setup().profile().has_lease()) {
+        assert!(!premise(run.setup()).contains("lease"), "{}", query_string(run.params()));
     }
 }

@@ -6,6 +6,7 @@ use locksim_analysis::editor::{FaultEdit, FaultFields, fault_for_click};
 use locksim_model::event::Node;
 use locksim_model::{Duration, Extent, ServerId, Time};
 use locksim_params::{ranges, schema};
+use locksim_view::course::FaultControls;
 use locksim_view::diagram::{Diagram, Lane, snap_to_step, value_after_key_press};
 use locksim_view::text::editor::{click_hint, fault_option_labels, target_name};
 use locksim_view::text::format_duration;
@@ -38,7 +39,7 @@ pub fn Overlay(editor: Editor, count: Memo<usize>) -> impl IntoView {
         clients.chain([Node::Server(ServerId::FIRST)]).collect::<Vec<Node>>()
     });
     let stage = browser::timeline_container()?;
-    let ends = move || (0..count.get()).flat_map(|index| [(index, false), (index, true)]);
+    let can_move = editor.controls == FaultControls::All;
     Some(view! {
         <Portal mount=stage>
             <div hidden=move || !is_shown.get()>
@@ -46,10 +47,8 @@ pub fn Overlay(editor: Editor, count: Memo<usize>) -> impl IntoView {
                     <LaneTarget editor node hint />
                 </For>
                 <For each=move || 0..count.get() key=|&index| index let:index>
-                    <FaultBody editor index />
-                </For>
-                <For each=ends key=|&end| end let((index, is_end))>
-                    <FaultEdge editor index is_end />
+                    {can_move.then(|| view! { <FaultBody editor index /><FaultEdge editor index is_end=false /> })}
+                    <FaultEdge editor index is_end=true />
                 </For>
                 {move || hint.get().map(|(x, y, text)| {
                     view! { <div class="tooltip" style=format!("left: {x}px; top: {y}px")>{text}</div> }
