@@ -3,8 +3,10 @@ const root = document.documentElement;
 const container = document.getElementById("simulator");
 
 // The app replaces the simulator's controls, but each keeps its `data-id`.
-const successor = (control) =>
-  control.isConnected ? control : document.querySelector(`[data-id="${control.dataset.id}"]`);
+const successor = (control) => (control.isConnected ? control : findControl(`[data-id="${control.dataset.id}"]`));
+// A phone and a laptop have some controls in different places, and hide the other copy.
+const findControl = (selector) =>
+  [...document.querySelectorAll(selector)].find((copy) => copy.clientWidth) ?? document.querySelector(selector);
 const queue = [];
 const recording = new AbortController();
 let isTyping = false;
@@ -59,12 +61,12 @@ const recorders = {
   pointermove: recordDrag,
   pointerup: recordDrag,
   pointercancel: recordDrag,
-  click({ target }) {
+  click({ target, detail }) {
     // Select the number so that typing replaces it, as the app's fields do.
     if (target.type === "text" && target.selectionStart === target.selectionEnd) target.select();
     const button = target.closest("#simulator button");
-    // A second tap on Play before it has responded is impatience, and would undo the first.
-    if (!button || button.matches("[data-id=play][aria-busy]")) return;
+    // A double click, or a second tap on Play before it has responded, would undo the first.
+    if (!button || detail > 1 || button.matches("[data-id=play][aria-busy]")) return;
     button.setAttribute("aria-busy", "true");
     enqueue(() => {
       button.removeAttribute("aria-busy");

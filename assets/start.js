@@ -31,6 +31,6 @@ async function load() {
 const staticHtml = document.getElementById("simulator").innerHTML;
 if (hasQuery && document.querySelector("#simulator .run")) showWaiting();
 load().catch((error) => {
-  delete document.documentElement.dataset.disclosure;
+  for (const name of ["disclosure", "panel", "map"]) delete document.documentElement.dataset[name];
   showFailure(error, staticHtml);
 });

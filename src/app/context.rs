@@ -11,6 +11,7 @@ use super::controllers::next_step::NextStep;
 use super::controllers::pauser::Pauser;
 use super::controllers::playback::Playback;
 use super::controllers::resizer::Resizer;
+use super::controllers::scroller::Scroller;
 use super::controllers::tools::Tools;
 use super::state::cards::CardsState;
 use super::state::drag::DragState;
@@ -36,6 +37,7 @@ pub fn provide(query_string: &str, placement: Placement) {
     let cards = bridge.add(CardsState::default());
     let mode = bridge.add(Mode::derive(url, player, quiz, panels, cards));
     bridge.add(TimelineState::new(url, run, player, drag, quiz, panels, mode));
+    bridge.add(Scroller::new(placement));
     bridge.add(Playback::from_context());
     bridge.add(Navigator::from_context());
     bridge.add(Resizer::from_context());
@@ -113,6 +115,10 @@ pub fn use_pauser() -> Pauser {
 }
 
 pub fn use_resizer() -> Resizer {
+    expect_context()
+}
+
+pub fn use_scroller() -> Scroller {
     expect_context()
 }
 

@@ -4,56 +4,81 @@
 //! instead of hydrating it, because a URL can ask for any other run.
 
 use locksim_model::StorageCheckKind;
-use locksim_params::{Query, ResolvedQuery, schema};
+use locksim_params::{Query, Resolved, ResolvedQuery, schema};
 use locksim_view::diagram::{HandleKind, Placement, Scene, SceneSpec, Theme};
 use locksim_view::embed::{figure_sentence, other_settings};
-use locksim_view::text::{Verdict, fencing_note, premise, run_summary};
+use locksim_view::text::sentence::{Clause, Field, MenuOption, ending};
+use locksim_view::text::{
+    SWITCH_STATES, Verdict, describe_non_defaults, fencing_note, premise, run_summary,
+    workload_note,
+};
 use wasm_bindgen::JsCast as _;
 use web_sys::Element;
 
 use crate::app::browser::canvas::paint;
 use crate::app::browser::{self, find};
 use crate::app::state::mode::Disclosure;
+use crate::app::state::panels::Panel;
 
 /// Renders the summary, diagram and verdict, and returns whether it succeeded. There is no preview
-/// for long runs, quizzes, exercises, presentations, or URLs with a playback position.
+/// for long runs, quizzes, exercises, presentations, or URLs with a playback position. Nor has the
+/// page one if a notice would move it.
 pub fn preview() -> bool {
     let figure = find("#simulator").and_then(|root| root.get_attribute("data-figure"));
     let placement = if figure.is_some() { Placement::Embedded } else { Placement::Page };
-    let query = Query::parse(&figure.unwrap_or_else(browser::query_string)).0;
+    let (query, notices) = Query::parse(&figure.unwrap_or_else(browser::query_string));
+    let has_notice = !notices.is_empty() || query.run().params().rule_violation().is_some();
     let view = query.view;
     let is_static_view =
         view.quiz.is_none() && view.time.is_zero() && !view.present && view.exercise == 0;
-    is_static_view && render_preview(&query, placement).is_some()
+    is_static_view
+        && !(has_notice && placement == Placement::Page)
+        && render_preview(&query, placement).is_some()
 }
 
 fn render_preview(query: &ResolvedQuery, placement: Placement) -> Option<()> {
-    let stage = find("#simulator .diagram")?;
-    let width = f64::from(stage.client_width());
-    let scene = Scene::try_quick(SceneSpec::of(query), placement).filter(|_| width > 0.0)?;
+    let container = browser::timeline_container()?;
+    let scene = Scene::try_quick(SceneSpec::of(query), placement)?;
     let is_figure = placement == Placement::Embedded;
+    if !is_figure && !scene.run.is_client_view {
+        browser::set_root_attribute("data-panel", Panel::opened_by(query).map(Panel::attribute));
+        browser::set_root_attribute("data-map", query.shows_map().then_some(""));
+    }
     let handles: &[_] = if is_figure || scene.run.is_client_view { &[] } else { &HandleKind::ALL };
-    let diagram = scene.marked_diagram(handles, width);
+    let mut diagram = scene.marked_diagram(handles, browser::layout_width(&container)?);
+    // A low window scales a tall diagram down, which makes its layout wider.
+    container.set_attribute("style", &format!("--height: {}", diagram.height as i32)).ok()?;
+    if let Some(width) = browser::layout_width(&container).filter(|&width| width != diagram.width) {
+        diagram = scene.marked_diagram(handles, width);
+    }
 
     if scene.run.is_client_view {
         find(":root")?
             .set_attribute("data-disclosure", Disclosure::ClientView.attribute()?)
             .ok()?;
     }
-    let canvas = stage.owner_document()?.create_element("canvas").ok()?;
+    let canvas = container.owner_document()?.create_element("canvas").ok()?;
     canvas.set_attribute("role", "img").ok()?;
     canvas.set_attribute("aria-label", &format!("Timeline. {}", scene.title())).ok()?;
     let theme = if browser::is_dark() { Theme::Dark } else { Theme::Light };
-    let ratio = web_sys::window()?.device_pixel_ratio();
+    let ratio = web_sys::window()?.device_pixel_ratio() * browser::diagram_scale(&container);
     paint(canvas.unchecked_ref(), (diagram.width, diagram.height), &diagram.shapes, theme, ratio);
-    stage.replace_children_with_node_1(&canvas);
+    container.replace_children_with_node_1(&canvas);
 
+    let (sentence, controls) = (find("#simulator .sentence")?, query.view.controls);
     if is_figure {
-        render_figure_sentence(query, &scene)?;
+        sentence.set_text_content(Some(&figure_sentence(&scene.run, controls)));
+        append(&sentence, "small", &other_settings(query))?;
     } else {
         find("#simulator .intro")?.set_text_content(Some(&premise(scene.run.setup())));
-        find("#simulator .sentence")?.set_text_content(Some(&run_summary(&scene.run)));
+        if scene.run.is_client_view {
+            sentence.set_text_content(Some(&run_summary(&scene.run)));
+        } else {
+            render_page_sentence(&sentence, query)?;
+        }
     }
+    let offers_fencing = !is_figure || controls.offers(schema::STORAGE.name);
+    render_fencing(query.run(), offers_fencing && !scene.run.is_client_view)?;
     find("#simulator .cap")?.set_text_content(Some(&scene.title()));
     render_reason(&scene.verdict)?;
     let strip = find("#simulator .strip")?;
@@ -63,18 +88,55 @@ fn render_preview(query: &ResolvedQuery, placement: Placement) -> Option<()> {
     }
 }
 
-/// Writes the sentence as plain text, and sets up the Fencing switch.
-fn render_figure_sentence(query: &ResolvedQuery, scene: &Scene) -> Option<()> {
-    let (sentence, controls) = (find("#simulator .sentence")?, query.view.controls);
-    sentence.set_text_content(Some(&figure_sentence(&scene.run, controls)));
-    append(&sentence, "small", &other_settings(query))?;
-    let has_switch = controls.offers(schema::STORAGE.name) && !scene.run.is_client_view;
-    let params = query.run().params();
+/// Writes the sentence with the controls that the app will have, so that it takes the same space.
+fn render_page_sentence(sentence: &Element, query: &ResolvedQuery) -> Option<()> {
+    let run = query.run();
+    sentence.set_text_content(None);
+    for field in Field::SENTENCE {
+        let Some(Clause { lead, prefix, suffix }) = field.clause(run) else { continue };
+        append(sentence, "span", &lead)?;
+        let words = append(sentence, "span", prefix)?;
+        words.set_attribute("class", "w").ok()?;
+        let control = render_control(&words, field, query)?;
+        for attribute in ["data-id", "aria-label"] {
+            control.set_attribute(attribute, field.label()).ok()?;
+        }
+        append(&words, "span", suffix)?;
+    }
+    append(sentence, "span", &ending(run, SWITCH_STATES))?;
+    let others = if query.shows_map() { other_settings(query) } else { describe_non_defaults(run) };
+    append(sentence, "small", &others)?;
+    if let Some(note) = workload_note(run.params()) {
+        find(".workload-note span")?.set_text_content(Some(&note));
+        find(".workload-note")?.remove_attribute("hidden").ok()?;
+    }
+    Some(())
+}
+
+fn render_control(parent: &Element, field: Field, query: &ResolvedQuery) -> Option<Element> {
+    let (kind, value) = (&field.key().kind, (field.key().get)(query));
+    let Some(options) = field.options(query.run()) else {
+        let input = append(parent, "input", "")?;
+        input.set_attribute("type", "text").ok()?;
+        input.set_attribute("value", &kind.display_text(value)).ok()?;
+        return append(parent, "span", kind.unit_suffix(value)).and(Some(input));
+    };
+    let (menu, chosen) = (append(parent, "select", "")?, kind.print(value).to_string());
+    for MenuOption { keyword, label } in options {
+        let option = append(&menu, "option", &label)?;
+        option.set_attribute("value", keyword).ok()?;
+        option.toggle_attribute_with_force("selected", chosen == keyword).ok()?;
+    }
+    Some(menu)
+}
+
+fn render_fencing(run: &Resolved, has_switch: bool) -> Option<()> {
+    let params = run.params();
     find(".fencing > span")?.set_text_content(Some(&fencing_note(params)));
     for (selector, attribute, is_set) in [
         (".fencing", "hidden", !has_switch),
         (".fencing input", "checked", params.storage == StorageCheckKind::Fencing),
-        (".fencing input", "disabled", !scene.run.setup().profile().has_tokens),
+        (".fencing input", "disabled", !run.setup().profile().has_tokens),
     ] {
         find(selector)?.toggle_attribute_with_force(attribute, is_set).ok()?;
     }

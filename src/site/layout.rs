@@ -2,13 +2,13 @@
 
 use askama::Template;
 
-/// The URL and label of each link in the header.
-const NAV_LINKS: [(&str, &str); 5] = [
-    ("./", "Simulator"),
-    ("learn.html", "Learn"),
-    ("exercises.html", "Exercises"),
-    ("check.html", "Check my lock"),
-    ("embedding.html", "Embed"),
+/// The URL of each link in the header, its label, and its label on a phone.
+const NAV_LINKS: [(&str, &str, &str); 5] = [
+    ("./", "Simulator", "Lock simulator"),
+    ("learn.html", "Learn", "Learn"),
+    ("exercises.html", "Exercises", "Exercises"),
+    ("check.html", "Check my lock", "Check"),
+    ("embedding.html", "Embed", "Embed"),
 ];
 
 /// The styles of the header, the title and the footer, for the page that cannot load a style sheet.

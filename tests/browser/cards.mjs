@@ -7,7 +7,15 @@
 export async function cardDefects() {
   const defects = new Set();
   const all = (selector) => [...document.querySelectorAll(selector)];
-  const places = () => JSON.stringify(all(".card").map((card) => card.getBoundingClientRect()));
+  const places = () =>
+    JSON.stringify(
+      all(".card").map((card) => [
+        card.offsetLeft,
+        Math.round(card.getBoundingClientRect().top + scrollY),
+        card.offsetWidth,
+        card.offsetHeight,
+      ]),
+    );
   const first = places();
   const inspect = () => {
     if (places() !== first) defects.add("a card moves");

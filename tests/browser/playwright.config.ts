@@ -1,6 +1,6 @@
 import { fileURLToPath } from "node:url";
 import { defineConfig } from "@playwright/test";
-import { HAS_PINNED_FONTS } from "./simulator";
+import { HAS_PINNED_FONTS, WINDOWS } from "./simulator";
 
 const port = Number(process.env.LOCK_SIMULATOR_PORT ?? 41897);
 
@@ -55,13 +55,17 @@ export default defineConfig({
     // Fail fast on an unusable control instead of waiting for the test timeout.
     actionTimeout: 5_000,
     browserName: "chromium",
-    launchOptions: withFont("wide"),
+    viewport: WINDOWS.laptop,
+    launchOptions: withFont("narrow"),
   },
-  // Every test runs with a wide font. Layout tests run again with a narrow font. Without pinned fonts,
-  // the only layout tests that run are the smoke tests, which then assert no fit.
+  // The wide font checks that nothing is clipped. Without pinned fonts, the only layout tests that run
+  // are the smoke tests, which then assert no fit.
   projects: HAS_PINNED_FONTS
-    ? [{ name: "wide font" }, { name: "narrow font", grep: /@layout/, use: { launchOptions: withFont("narrow") } }]
-    : [{ name: "wide font", grepInvert: /@layout(?!.*@smoke)/ }],
+    ? [
+        { name: "narrow font", grepInvert: /@wide/ },
+        { name: "wide font", grep: /@layout|@wide/, use: { launchOptions: withFont("wide") } },
+      ]
+    : [{ name: "narrow font", grepInvert: /@layout(?!.*@smoke)/ }],
   webServer: {
     command: `node server.mjs ${port}`,
     url: site,

@@ -25,19 +25,46 @@ export async function useTool(page: Page, name: string) {
   await page.locator("#tools-menu").getByRole("button", { name, exact: true }).click();
 }
 
-/** The phone and the laptop for which the first screen is designed. */
-export const SCREENS = [
-  { width: 390, height: 844 },
-  { width: 1280, height: 720 },
-];
+/** What browsers leave of the screens for which the pages are designed. */
+export const WINDOWS = {
+  phone: { width: 390, height: 664 },
+  smallPhone: { width: 375, height: 553 },
+  landscape: { width: 750, height: 342 },
+  laptop: { width: 1366, height: 650 },
+  monitor: { width: 1920, height: 950 },
+};
+
+/** The windows of tests that need only one of each layout. */
+export const COMMON_WINDOWS = [WINDOWS.phone, WINDOWS.laptop];
 
 /** Whether Chromium uses the fonts in `fonts`. Elsewhere it uses the system's, so text has other sizes. */
 export const HAS_PINNED_FONTS = process.platform === "linux";
 
-/** Expects an element to be entirely within the viewport, or only to be visible if the fonts are not pinned. */
-export async function expectToFit(part: Locator) {
-  if (HAS_PINNED_FONTS) await expect(part).toBeInViewport({ ratio: 1 });
-  else await expect(part).toBeVisible();
+/** Returns how many pixels of an element's height are outside the window, or behind the dock or a pinned figure. */
+export const hiddenHeight = (part: Locator) =>
+  part.evaluate((element) => {
+    const box = element.getBoundingClientRect();
+    let shown = Math.min(box.bottom, innerHeight) - Math.max(box.top, 0);
+    for (const bar of document.querySelectorAll(".dock .strip, .views")) {
+      const other = bar.getBoundingClientRect();
+      const [top, bottom] = [Math.max(box.top, other.top, 0), Math.min(box.bottom, other.bottom, innerHeight)];
+      const onTop = document.elementFromPoint(box.x + box.width / 2, (top + bottom) / 2);
+      if (bottom > top && bar.contains(onTop) && !bar.contains(element)) shown -= bottom - top;
+    }
+    return Math.floor(box.height - shown);
+  });
+
+/** Expects all but `slack` pixels of an element in view, or only that it is visible if the fonts are not pinned. */
+export async function expectToFit(part: Locator, slack = 0) {
+  await expect(part).toBeVisible();
+  if (HAS_PINNED_FONTS)
+    await expect.poll(() => hiddenHeight(part), `${part} in ${part.page().url()}`).toBeLessThanOrEqual(slack);
+}
+
+/** Expects the diagram or the cards, whichever is shown, in view with the caption and the buttons. */
+export async function expectStageToFit(page: Page) {
+  const figures = page.locator(".stage :is(canvas, .cards):visible");
+  for (const part of [figures.first(), figures.last(), page.locator(".dock .strip")]) await expectToFit(part);
 }
 
 /** Returns the diagram's pixels. */

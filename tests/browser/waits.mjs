@@ -17,7 +17,7 @@ import { gzipSync } from "node:zlib";
 import sirv from "sirv";
 import { launch, median } from "./measure.mjs";
 
-const PHONE = { viewport: { width: 390, height: 844 }, isMobile: true, hasTouch: true };
+const PHONE = { viewport: { width: 390, height: 664 }, isMobile: true, hasTouch: true };
 const NETWORK = { offline: false, latency: 150, downloadThroughput: 1_600_000 / 8, uploadThroughput: 750_000 / 8 };
 const READING_MS = 5_000;
 

@@ -54,7 +54,7 @@ pub fn run_playwright(sh: &Shell, arguments: &[String]) -> Result<()> {
 
 /// Builds the site as `serve` does, runs the tests tagged `@smoke`, and returns their number.
 pub fn smoke_test(sh: &Shell) -> Result<usize> {
-    let playwright = playwright(sh)?.args(["--grep=@smoke", "--project=wide font"]);
+    let playwright = playwright(sh)?.args(["--grep=@smoke", "--project=narrow font"]);
     let site = site::build_preview(sh)?;
     let _folder = sh.push_dir(TEST_DIR);
     test_step("Smoke tests in Chromium", playwright.env("LOCK_SIMULATOR_SITE", site))

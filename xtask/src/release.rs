@@ -14,11 +14,12 @@ use crate::step::step;
 use crate::{site_url, tools};
 
 /// The files in `dist/` that the page loads.
-const APP_FILES: [&str; 8] = [
+const APP_FILES: [&str; 9] = [
     "check.css",
     "lesson.css",
     "site.css",
     "text.css",
+    "first-paint.js",
     "start.js",
     "worker.js",
     "lock-simulator.js",
@@ -35,7 +36,7 @@ pub fn finalize(sh: &Shell, url: Option<&str>) -> Result<()> {
     let esbuild = tools::npm_program(sh, "esbuild")?;
     step("Finalizing the release", |_| {
         let styles = APP_FILES.into_iter().filter(|name| name.ends_with(".css"));
-        for name in styles.chain(["lock-simulator.js", "start.js", "sw.js"]) {
+        for name in styles.chain(["first-paint.js", "lock-simulator.js", "start.js", "sw.js"]) {
             let file = Path::new("dist").join(name);
             let minify = cmd!(
                 sh,

@@ -5,6 +5,8 @@ pub mod canvas;
 pub mod clipboard;
 pub mod download;
 
+use std::cell::Cell;
+
 use gloo_events::{EventListener, EventListenerOptions};
 use leptos::prelude::*;
 use locksim_params::{Keyword, ThemeChoice};
@@ -79,7 +81,7 @@ pub fn capture_pointer(event: &web_sys::PointerEvent) {
     let target = event.current_target().and_then(|it| it.dyn_into::<web_sys::HtmlElement>().ok());
     if let Some(target) = target {
         let _ = target.set_pointer_capture(event.pointer_id());
-        let _ = target.focus();
+        focus_without_scrolling(&target);
     }
 }
 
@@ -112,6 +114,29 @@ pub fn timeline_container() -> Option<Element> {
     find(".diagram")
 }
 
+/// Returns the CSS pixels for each pixel of a diagram's layout. The style sheet chooses that through
+/// the font size of the diagram's container, where 16 px is the natural size.
+pub fn diagram_scale(container: &Element) -> f64 {
+    let style = window().get_computed_style(container).ok().flatten();
+    let size = style.and_then(|style| style.get_property_value("font-size").ok());
+    let size = size.map(|size| web_sys::js_sys::parse_float(&size));
+    size.filter(|&size| size > 0.0).map_or(1.0, |size| size / 16.0)
+}
+
+/// Returns the width at which a diagram fills its container, unless that is hidden.
+pub fn layout_width(container: &Element) -> Option<f64> {
+    let width = container.get_bounding_client_rect().width() / diagram_scale(container);
+    Some(width.round()).filter(|&width| width > 0.0)
+}
+
+/// Returns the pointer's distance from the left edge of the timeline, in pixels of its layout.
+pub fn timeline_x(event: &web_sys::MouseEvent) -> f64 {
+    timeline_container().map_or(0.0, |container| {
+        let x = f64::from(event.client_x()) - container.get_bounding_client_rect().left();
+        x / diagram_scale(&container)
+    })
+}
+
 /// Scrolls an element into view, if it is not visible.
 pub fn scroll_into_view(selector: &str) {
     if let Some(element) = find(selector) {
@@ -131,10 +156,14 @@ pub fn focus(selector: &str) {
 /// Focuses an element without scrolling.
 pub fn focus_in_place(selector: &str) {
     if let Some(element) = find(selector) {
-        let options = web_sys::FocusOptions::new();
-        options.set_prevent_scroll(true);
-        let _ = element.unchecked_into::<web_sys::HtmlElement>().focus_with_options(&options);
+        focus_without_scrolling(element.unchecked_ref());
     }
+}
+
+fn focus_without_scrolling(element: &web_sys::HtmlElement) {
+    let options = web_sys::FocusOptions::new();
+    options.set_prevent_scroll(true);
+    let _ = element.focus_with_options(&options);
 }
 
 /// Returns a signal that becomes true once the browser has painted a frame. It is true from the
@@ -224,23 +253,16 @@ pub fn is_visible(id: &'static str) -> Signal<bool> {
     is_visible.into()
 }
 
-/// Keeps `width` equal to the width of an element.
-pub fn track_width(stage: NodeRef<leptos::html::Div>, width: RwSignal<f64>) {
+/// Calls `measure` once an element is mounted, and whenever its size or the window's changes.
+pub fn track_size(node: NodeRef<leptos::html::Div>, measure: impl Fn(&Element) + Copy + 'static) {
     Effect::new(move || {
-        let Some(stage) = stage.get() else {
-            return;
-        };
-        let element = stage.clone();
-        let update = move || {
-            let current = f64::from(element.client_width());
-            if current > 0.0 && width.try_get_untracked().is_some_and(|before| before != current) {
-                width.set(current);
-            }
-        };
-        // Measure immediately, because an embedded figure reports its height to the host page
-        // before the resize observer first fires.
-        update();
-        on_resize(&stage, update);
+        if let Some(element) = node.get() {
+            // An embedded figure reports its height to the host page before the observer first fires.
+            measure(&element);
+            let observed = element.clone();
+            on_resize(&element, move || measure(&observed));
+            listen(&window(), "resize", move |_| measure(&element));
+        }
     });
 }
 
@@ -294,6 +316,28 @@ pub fn restore_focus(container: &Element, id: &str) {
 /// Finds a control by its `data-id`.
 pub fn find_control(container: &Element, id: &str) -> Option<web_sys::HtmlElement> {
     container.query_selector(&format!("[data-id='{id}']")).ok()??.dyn_into().ok()
+}
+
+/// Makes a double click or a double tap one press, for the controls that match `selector`.
+pub fn ignore_double_clicks(selector: &'static str) {
+    let (is_touch, pressed_at) = (matches_media("(pointer: coarse)"), Cell::new(f64::MIN));
+    listen(&window(), "click", move |event| {
+        let interval_ms = match event.unchecked_ref::<web_sys::MouseEvent>().detail() {
+            2.. => 500.0,
+            // Not every browser counts taps.
+            1 if is_touch.get_untracked() => 300.0,
+            _ => f64::MIN,
+        };
+        if !is_within(event, selector) {
+            return;
+        }
+        if event.time_stamp() - pressed_at.get() < interval_ms {
+            event.prevent_default();
+            event.stop_propagation();
+        } else {
+            pressed_at.set(event.time_stamp());
+        }
+    });
 }
 
 /// Returns whether this is a left click without Ctrl, Cmd or Shift, which open a new tab or window.

@@ -8,12 +8,11 @@ use locksim_view::player::Viewing;
 use locksim_view::text::quiz::{answer_label, feedback};
 use locksim_view::text::{Verdict, intro_caption};
 
-use super::next_button::{AlternativeButton, NextButton};
 use super::reason::Reason;
 use crate::app::browser;
 use crate::app::context::{
-    use_mode, use_navigator, use_next_step, use_pauser, use_playback, use_player, use_quiz,
-    use_run, use_timeline, use_url,
+    use_mode, use_navigator, use_pauser, use_playback, use_player, use_quiz, use_run, use_timeline,
+    use_url,
 };
 use crate::app::state::player::PlayerState;
 use crate::app::state::run::RunState;
@@ -24,8 +23,7 @@ const PAUSE_ICON: &str = "M4 2h4v16H4zM12 2h4v16h-4z";
 const CANCEL_ICON: &str = "M4 2l6 6 6-6 2 2-6 6 6 6-2 2-6-6-6 6-2-2 6-6-6-6z";
 const REPLAY_ICON: &str = "M10 3a7 7 0 1 0 7 7h-2.6A4.4 4.4 0 1 1 10 5.6V9l6-4.6L10 0z";
 
-/// The bar below the timeline. It shows the caption or verdict, the play and next buttons, and the
-/// answers to a quiz question.
+/// The bar below the timeline, with the caption or the headline of the verdict.
 #[component]
 pub fn Caption(
     /// The text that replaces the reason of the verdict, if any.
@@ -34,46 +32,39 @@ pub fn Caption(
     /// Whether the headline goes without the color and the icon of its tone.
     #[prop(optional)]
     is_neutral: Signal<bool>,
-    /// Whether the page has another prominent button than the main one.
-    #[prop(optional, into)]
-    is_quiet: Signal<bool>,
-    /// Further buttons.
-    #[prop(optional)]
-    children: Option<Children>,
+    /// The buttons.
+    children: Children,
 ) -> impl IntoView {
-    let (url, run, player) = (use_url(), use_run(), use_player());
+    let (run, player) = (use_run(), use_player());
     let (quiz, timeline, mode) = (use_quiz(), use_timeline(), use_mode());
     let note = use_note(takeaway);
     let explanation = move || {
         // A takeaway is about the outcome, so it waits for it.
         let is_feedback = quiz.answered().is_some() && takeaway.read().is_none();
         let is_shown = !mode.get().is_in_playback() || is_feedback;
-        if is_shown { note() } else { String::new() }
+        is_shown.then(note).filter(|note| !note.is_empty())
     };
-    let explained = held_while_live(move || {
-        let has_other_text = mode.get().is_quiz() || takeaway.get().is_some();
-        (!run.is_pending() && !has_other_text)
-            .then(|| verdict(run, player))
-            .filter(|verdict| !verdict.steps.is_empty())
-    });
-    let reason = move || view! { <Reason verdict=explained /> };
-    let next_step = use_next_step();
-    let offer = Memo::new(move |_| next_step.offer());
-    let has_buttons_last = untrack(|| url.is_compact_figure());
     view! {
         <div class="strip" data-tone=move || caption_tone(run, timeline).filter(|_| !is_neutral.get())>
-            <PlayButton />
             <div class="caption-text" aria-live="polite">
                 <p class="cap">{move || caption_text(run, player, timeline)}</p>
                 <p class="explanation">{explanation}</p>
             </div>
-            {has_buttons_last.then(reason)}
-            <div class="actions"><Answers /><NextButton offer is_quiet /></div>
-            <AlternativeButton offer />
-            {(!has_buttons_last).then(reason)}
-            {children.map(|children| children())}
+            {children()}
         </div>
     }
+}
+
+/// The steps of the run's verdict, unless a quiz has other text.
+#[component]
+pub fn Steps() -> impl IntoView {
+    let (run, player, mode) = (use_run(), use_player(), use_mode());
+    let verdict = held_while_live(move || {
+        (!run.is_pending() && !mode.get().is_quiz())
+            .then(|| verdict(run, player))
+            .filter(|verdict| !verdict.steps.is_empty())
+    });
+    view! { <Reason verdict /> }
 }
 
 /// Returns a function that gives the smaller text below the headline.
@@ -198,7 +189,7 @@ fn verdict(run: RunState, player: PlayerState) -> Verdict {
 
 /// The answer buttons of a quiz question. They stay after the answer, and mark it as right or wrong.
 #[component]
-fn Answers() -> impl IntoView {
+pub fn Answers() -> impl IntoView {
     let (run, quiz) = (use_run(), use_quiz());
     let (navigator, mode) = (use_navigator(), use_mode());
     let is_figure = use_url().place() == Placement::Embedded;
@@ -245,8 +236,7 @@ pub fn PrintedUrl() -> impl IntoView {
 /// The button that plays, pauses or replays the run, or cancels a live pause.
 #[component]
 pub fn PlayButton() -> impl IntoView {
-    let (url, player, playback) = (use_url(), use_player(), use_playback());
-    let pauser = use_pauser();
+    let (player, playback, pauser) = (use_player(), use_playback(), use_pauser());
     let state = move || {
         let player = player.get();
         if player.awaits_resume() {
@@ -265,11 +255,6 @@ pub fn PlayButton() -> impl IntoView {
             return pauser.cancel();
         }
         playback.toggle();
-        // On a small screen, the timeline may be out of view when the user clicks this button.
-        // Scroll only on the main page, because an embedded figure must not scroll its host page.
-        if url.place() == Placement::Page && player.get_untracked().is_playing() {
-            browser::scroll_into_view(".diagram");
-        }
     };
     view! {
         <button class="play" data-id="play" aria-label=name on:click=on_click>

@@ -67,18 +67,13 @@ fn LockService(cards: Memo<Cards>) -> impl IntoView {
     }
 }
 
-/// The bar that drains. Its words are there twice, because their color changes where the fill ends.
+/// The holder and the countdown, above the bar that drains.
 #[component]
 fn LeaseMeter(meter: Memo<Meter>) -> impl IntoView {
-    let words = move || {
-        view! { <b>{move || meter.get().label}</b> " " <span>{move || meter.get().countdown}</span> }
-    };
-    let clip =
-        move || format!("clip-path: inset(0 calc({}% / 10) 0 0)", 1_000 - meter.read().permille);
     view! {
         <div class="meter" data-client=move || meter.read().holder.map(|holder| holder.to_string())>
-            <p>{words()}</p>
-            <p class="meter-fill" aria-hidden="true" style=clip>{words()}</p>
+            <p><b>{move || meter.get().label}</b> " " <span>{move || meter.get().countdown}</span></p>
+            <div class="meter-bar" style=move || format!("--left: calc({}% / 10)", meter.read().permille)></div>
         </div>
     }
 }
@@ -118,8 +113,9 @@ fn Client(id: ClientId, card: ClientCard) -> impl IntoView {
 fn Storage(card: StorageCard) -> impl IntoView {
     view! {
         <div class="card storage-card">
-            <div class="storage-words"><h2>"Storage"</h2>{card.memory.map(phrase)}{phrase(card.rule)}</div>
+            <div><h2>"Storage"</h2>{card.memory.map(phrase)}</div>
             <SheetView sheet=card.file />
+            {phrase(card.rule)}
         </div>
     }
 }
@@ -178,7 +174,7 @@ fn connection(Connection { state, label }: Connection) -> impl IntoView {
         ConnectionState::Delayed => Some("delayed"),
         ConnectionState::Broken => Some("broken"),
     };
-    view! { <div class="connection" data-state=state><span>{label}</span></div> }
+    view! { <div class="connection" data-state=state>{(!label.is_empty()).then(|| view! { <span>{label}</span> })}</div> }
 }
 
 fn phrase(Phrase { text, emphasis }: Phrase) -> impl IntoView {

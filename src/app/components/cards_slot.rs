@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 
 use crate::app::browser;
-use crate::app::context::{use_cards, use_mode, use_timeline, use_url};
+use crate::app::context::{use_cards, use_mode, use_url};
 use crate::app::lazy::views::{Chunk, Lazy};
 use crate::app::state::mode::CardsVisibility;
 
@@ -24,15 +24,33 @@ pub fn CardsToggle() -> impl IntoView {
     }
 }
 
+/// The switch between the timeline and the state view.
+#[component]
+pub fn ViewSwitch() -> impl IntoView {
+    let (cards, mode) = (use_cards(), use_mode());
+    let button = move |label: &'static str, shows_cards: bool| {
+        view! {
+            <button
+                data-id=label
+                disabled=move || mode.get().cards == CardsVisibility::Unavailable
+                aria-pressed=move || (mode.get().shows_cards() == shows_cards).to_string()
+                on:click=move |_| cards.choose(shows_cards)
+            >
+                {label}
+            </button>
+        }
+    };
+    view! { <span class="view-switch js" role="group" aria-label="View">{button("Timeline", false)}{button("State", true)}</span> }
+}
+
 /// The place of the cards. It fetches them when the page is idle, so that the first press does not wait.
 #[component]
 pub fn CardsSlot() -> impl IntoView {
     let (mode, is_idle) = (use_mode(), browser::when_idle());
-    let (url, timeline) = (use_url(), use_timeline());
+    let url = use_url();
     let is_wanted = Memo::new(move |_| {
         url.has_state_view()
             && (is_idle.get() || mode.get().shows_cards() || mode.get().is_in_playback())
     });
-    let room = move || format!("--room: {}px", timeline.frame().diagram.height as i32);
-    view! { <section class="state-view" aria-label="State" style=room><Lazy chunk=Chunk::Cards is_wanted /></section> }
+    view! { <section class="state-view" aria-label="State"><Lazy chunk=Chunk::Cards is_wanted /></section> }
 }

@@ -6,11 +6,18 @@ use locksim_check::next_step::{Action, ButtonLabel, Offer};
 use crate::app::browser;
 use crate::app::context::{use_mode, use_next_step, use_run, use_url};
 
+/// Returns a memo of what the main button and its alternative do.
+pub fn use_offer() -> Memo<Offer> {
+    let next_step = use_next_step();
+    Memo::new(move |_| next_step.offer())
+}
+
 /// The main button. One element pauses, resumes, skips and leads on, so that it keeps the focus.
 #[component]
 pub fn NextButton(
     offer: Memo<Offer>,
     /// Whether another button of the page is the prominent one.
+    #[prop(optional)]
     is_quiet: Signal<bool>,
 ) -> impl IntoView {
     let (url, run) = (use_url(), use_run());
@@ -25,7 +32,7 @@ pub fn NextButton(
         if (action().is_none() || is_reserved.get())
             && browser::find("[data-id=next]:focus").is_some()
         {
-            browser::focus("#simulator .play");
+            browser::focus_in_place("#simulator .play");
         }
     });
     let class = move || match action() {
@@ -49,7 +56,7 @@ pub fn AlternativeButton(offer: Memo<Offer>) -> impl IntoView {
     let label = use_label(action);
     let on_click = move |_| {
         next_step.perform(untrack(action));
-        browser::focus("[data-id=next]");
+        browser::focus_in_place("[data-id=next]");
     };
     view! {
         <button data-id="alternative" class="txt alternative" hidden=move || action().is_none() on:click=on_click>

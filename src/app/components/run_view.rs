@@ -1,10 +1,10 @@
-//! The main view of a run, which the simulator, the lesson and embedded figures share.
+//! The parts of a run's view that the simulator, the lesson and embedded figures share.
 
 use leptos::prelude::*;
 use locksim_view::diagram::Placement;
 use locksim_view::text::library::validation_error;
 
-use super::cards_slot::{CardsSlot, CardsToggle};
+use super::cards_slot::CardsSlot;
 use super::shortcuts;
 use super::timeline::Timeline;
 use crate::app::context::{use_drag, use_mode, use_navigator, use_player, use_url};
@@ -15,6 +15,8 @@ use crate::app::{browser, context};
 pub fn init_page(query_string: &str, placement: Placement) {
     context::provide(query_string, placement);
     use_navigator().start();
+    // These buttons mean something else after each press.
+    Effect::new(|| browser::ignore_double_clicks(".next-btn, .alternative, .forward"));
 
     let mode = use_mode();
     Effect::new(move || {
@@ -24,32 +26,17 @@ pub fn init_page(query_string: &str, placement: Placement) {
     });
 }
 
-/// The main view of a run: the controls, the timeline and the caption.
+/// The timeline, and the cards that stand beside it or take its place.
 #[component]
-pub fn RunView(
-    /// The controls above the timeline.
-    controls: AnyView,
-    /// The caption below the timeline.
-    children: Children,
-) -> impl IntoView {
+pub fn Views() -> impl IntoView {
     shortcuts::listen();
-    let url = use_url();
-    let class = move || {
-        if url.allows_live_pause() {
-            "run has-cards has-pause"
-        } else if url.has_state_view() {
-            "run has-cards"
-        } else {
-            "run"
-        }
-    };
-    view! { <div class=class><SteadyHeight>{controls}<CardsToggle /></SteadyHeight><Player children /></div> }
+    view! { <div class="views"><CardsSlot /><Timeline /></div> }
 }
 
 /// Content above the timeline. It keeps its height while the user holds a handle or pauses A, so
 /// that a longer text moves nothing away from the pointer.
 #[component]
-fn SteadyHeight(children: Children) -> impl IntoView {
+pub fn SteadyHeight(children: Children) -> impl IntoView {
     let (drag, element) = (use_drag(), NodeRef::<leptos::html::Div>::new());
     let player = use_player();
     let is_held = Memo::new(move |_| drag.is_pointer_down() || player.get().horizon().is_some());
@@ -60,25 +47,6 @@ fn SteadyHeight(children: Children) -> impl IntoView {
         Some(format!("height: calc({height}px / 64); overflow: clip; overflow-clip-margin: 8px"))
     };
     view! { <div class="steady" node_ref=element style=style>{children()}</div> }
-}
-
-/// The timeline and its caption. They stick to the top of the page together, so that neither covers
-/// the other.
-#[component]
-fn Player(children: Children) -> impl IntoView {
-    let (element, height) = (NodeRef::<leptos::html::Div>::new(), RwSignal::new(0));
-    Effect::new(move || {
-        if let Some(element) = element.get() {
-            let measured = element.clone();
-            browser::on_resize(&element, move || height.set(measured.offset_height()));
-        }
-    });
-    view! {
-        <div class="player" node_ref=element style=move || format!("--player-height: {}", height.get())>
-            <div class="views"><CardsSlot /><Timeline /></div>
-            {children()}
-        </div>
-    }
 }
 
 /// Dismissible warnings about the URL or the last edit.

@@ -4,13 +4,13 @@ use leptos::either::Either;
 use leptos::prelude::*;
 use locksim_model::{ServiceKind, StorageCheckKind, WorkloadKind};
 use locksim_params::presets::UserChoice;
-use locksim_params::{Key, Keyword, Resolved, Scenario, schema};
+use locksim_params::{Keyword, Scenario, schema};
 use locksim_view::diagram::Placement;
 use locksim_view::embed::other_settings;
+use locksim_view::text::sentence::{Field, MenuOption, ending};
 use locksim_view::text::{
     SWITCH_STATES, describe_non_defaults, describe_storage_check, duration_preposition,
-    duration_suffix, fencing_note, granted_lease_suffix, scenario_option_label, scenario_suffix,
-    service_name, short_scenario_suffix, workload_clause, workload_name,
+    duration_suffix, fencing_note, granted_lease_suffix, short_scenario_suffix,
 };
 
 use super::field::{NumberField, ShownValue, Switch, set_key};
@@ -35,14 +35,18 @@ pub fn Sentence(
 
 /// The full sentence, and the Fencing switch if it is offered.
 #[component]
-pub fn Settings() -> impl IntoView {
+pub fn Settings(
+    /// A further control beside the switch.
+    #[prop(optional)]
+    children: Option<Children>,
+) -> impl IntoView {
     let has_switch = use_url().offers(schema::STORAGE.name);
-    view! { <div class="settings"><FullSentence />{has_switch.then(FencingSwitch)}</div> }
+    view! { <div class="settings"><FullSentence />{has_switch.then(|| view! { <FencingSwitch children /> })}</div> }
 }
 
 /// The switch for fencing tokens, which replace any other storage check.
 #[component]
-fn FencingSwitch() -> impl IntoView {
+fn FencingSwitch(children: Option<Children>) -> impl IntoView {
     let (url, navigator, mode) = (use_url(), use_navigator(), use_mode());
     let is_on = Signal::derive(move || url.run().params().storage == StorageCheckKind::Fencing);
     let is_disabled =
@@ -55,6 +59,7 @@ fn FencingSwitch() -> impl IntoView {
         <p class="fencing">
             <Switch label="Fencing" is_on is_disabled on_change described_by="fencing-note" />
             <span id="fencing-note">{move || fencing_note(url.run().params())}</span>
+            {children.map(|children| children())}
         </p>
     }
 }
@@ -62,7 +67,7 @@ fn FencingSwitch() -> impl IntoView {
 /// The workload selector.
 #[component]
 pub fn WorkloadSelect() -> impl IntoView {
-    view! { <InlineSelect key=&schema::WORKLOAD label="Workload" options=workload_options /> }
+    view! { <InlineSelect field=Field::Workload /> }
 }
 
 /// A list of the non-default settings that the sentence does not mention, so that the user sees
@@ -92,10 +97,10 @@ pub fn ShortSentence() -> impl IntoView {
         <p class="sentence">
             <span class="wide-only">"Client "</span>
             {move || if url.run().setup().profile().has_lease() { "A has a lease of " } else { "A holds the lock" }}
-            <span class="w" hidden=move || !url.run().setup().profile().has_lease()><DurationInput key=&schema::LEASE label="Lease duration in seconds" /></span>
+            <span class="w" hidden=move || !url.run().setup().profile().has_lease()><DurationInput field=Field::Lease /></span>
             {suffix}
             <span class="w" hidden=move || !has_duration()>
-                {move || duration_preposition(&url.query().params)}<DurationInput key=&schema::PAUSE label="Fault duration in seconds" />
+                {move || duration_preposition(&url.query().params)}<DurationInput field=Field::Fault />
             </span>
             {move || duration_suffix(&url.run()) + "." + &describe_storage_check(url.run().params(), SWITCH_STATES)}
             <OtherSettings />
@@ -107,90 +112,40 @@ pub fn ShortSentence() -> impl IntoView {
 #[component]
 fn FullSentence() -> impl IntoView {
     let url = use_url();
-    let has_duration = move || (schema::PAUSE.is_relevant)(&url.query().params);
     let implied = if url.offers(schema::STORAGE.name) { SWITCH_STATES } else { &[] };
-    let workload = Memo::new(move |_| url.run().setup().workload.kind());
-    // If the scenario's `<select>` ends the sentence, keep the final "." in the same span.
-    // Otherwise, it could wrap onto a line of its own.
-    let ends_with_scenario = move || !has_duration() && scenario_suffix(&url.run()).is_empty();
-    let before_lease = move || if ends_with_scenario() { " " } else { ". " };
-    let after_lease = move || {
-        let setup = *url.run().setup();
-        let has_period = ends_with_scenario() && !setup.profile().has_lease();
-        format!(
-            "{}{}{}",
-            if setup.profile().has_lease() && !setup.profile().expires() {
-                " (it never expires)".into()
-            } else {
-                granted_lease_suffix(&url.run())
-            },
-            if has_period { "" } else { "." },
-            describe_storage_check(url.run().params(), implied)
-        )
-    };
     view! {
         <p class="sentence">
-            "With "
-            <span class="w"><InlineSelect key=&schema::SERVICE label="Lock service" options=service_options />","</span>
-            " "
-            {move || workload_clause_view(workload.get())}
-            <span class:w=ends_with_scenario><InlineSelect key=&schema::SCENARIO label="Scenario" options=scenario_options />{move || ends_with_scenario().then_some(".")}</span>
-            <span class="w" hidden=move || !has_duration()>
-                {move || duration_preposition(&url.query().params)}<DurationInput key=&schema::PAUSE label="Fault duration in seconds" />
-            </span>
-            // Prerendering would turn an empty string into a space.
-            {move || Some(scenario_suffix(&url.run())).filter(|suffix| !suffix.is_empty())}
-            <span hidden=move || !url.run().setup().profile().has_lease()>
-                {before_lease}
-                <span class="w">"The lease is "<DurationInput key=&schema::LEASE label="Lease duration in seconds" /></span>
-            </span>
-            {after_lease}
+            {Field::SENTENCE.into_iter().map(|field| view! { <Clause field /> }).collect_view()}
+            {move || ending(&url.run(), implied)}
             <OtherSettings />
         </p>
     }
 }
 
-fn service_options(_: &Resolved) -> SelectOptions {
-    ServiceKind::ALL.iter().map(|it| (it.keyword(), service_name(*it).into())).collect()
+/// A control of the full sentence, with the words that lead up to it.
+#[component]
+fn Clause(field: Field) -> impl IntoView {
+    let url = use_url();
+    let clause = move || field.clause(&url.run());
+    let control = match field.options(url.query_untracked().run()) {
+        Some(_) => view! { <InlineSelect field /> }.into_any(),
+        None => view! { <DurationInput field /> }.into_any(),
+    };
+    // Prerendering would turn an empty string into a space.
+    let words = |text: &'static str| (!text.is_empty()).then_some(text);
+    view! {
+        {move || Some(clause()?.lead)}
+        <span class="w" hidden=move || clause().is_none()>
+            {move || words(clause()?.prefix)}{control}{move || words(clause()?.suffix)}
+        </span>
+    }
 }
-
-fn workload_options(_: &Resolved) -> SelectOptions {
-    WorkloadKind::ALL.iter().map(|it| (it.keyword(), workload_name(*it).into())).collect()
-}
-
-/// Returns the workload's scenarios, always including the current one.
-fn scenario_options(run: &Resolved) -> SelectOptions {
-    let params = run.params();
-    let offered = Scenario::for_workload(params.workload);
-    let own = Some(&params.scenario).filter(|it| !offered.contains(it));
-    offered.iter().chain(own).map(|&it| (it.keyword(), scenario_option_label(it, run))).collect()
-}
-
-/// Renders the part of the sentence that describes the workload. The single-update workload needs
-/// no description.
-fn workload_clause_view(workload: WorkloadKind) -> impl IntoView {
-    let clause = workload_clause(workload)?;
-    Some(match workload.is_scheduled() {
-        true => Either::Left(view! {
-            {clause}
-            <span class="w"><DurationInput key=&schema::EVERY label="Job interval in seconds" />","</span>
-            " and "
-        }),
-        false => Either::Right(format!("{clause}, and ")),
-    })
-}
-
-/// The options of a `<select>`, each with its URL value and its label.
-type SelectOptions = Vec<(&'static str, String)>;
 
 /// A `<select>` for a setting in the sentence. If the setting is not editable, it renders as plain
 /// text.
 #[component]
-fn InlineSelect(
-    key: &'static Key,
-    label: &'static str,
-    options: fn(&Resolved) -> SelectOptions,
-) -> impl IntoView {
+fn InlineSelect(field: Field) -> impl IntoView {
+    let (key, label) = (field.key(), field.label());
     let (url, navigator, mode) = (use_url(), use_navigator(), use_mode());
     let chosen = move || key.kind.print(url.run().params().get(key)).to_string();
     let choose = move |keyword: String| {
@@ -206,14 +161,15 @@ fn InlineSelect(
             navigator.pick(Change::Step, choice);
         }
     };
-    let option = move |(keyword, name): (&'static str, String)| {
+    let option = move |MenuOption { keyword, label }| {
         view! {
-            <option value=keyword selected=move || chosen() == keyword prop:selected=move || chosen() == keyword>{name}</option>
+            <option value=keyword selected=move || chosen() == keyword prop:selected=move || chosen() == keyword>{label}</option>
         }
     };
-    let options = move || options(&url.run()).into_iter();
+    let options = move || field.options(&url.run()).unwrap_or_default().into_iter();
     if !url.offers(key.name) {
-        let name = move || options().find(|it| chosen() == it.0).map(|it| it.1);
+        let name =
+            move || options().find(|option| chosen() == option.keyword).map(|option| option.label);
         return Either::Left(view! { <b>{name}</b> });
     }
     Either::Right(view! {
@@ -226,8 +182,8 @@ fn InlineSelect(
 /// An input for a duration in the sentence, in seconds. If the setting is not editable, it renders
 /// as plain text.
 #[component]
-fn DurationInput(key: &'static Key, label: &'static str) -> impl IntoView {
-    let url = use_url();
+fn DurationInput(field: Field) -> impl IntoView {
+    let (url, key, label) = (use_url(), field.key(), field.label());
     if url.offers(key.name) {
         return Either::Left(view! { <NumberField key label /> });
     }

@@ -5,7 +5,9 @@ use leptos::prelude::*;
 use locksim_view::diagram::Placement;
 
 use crate::app::browser;
-use crate::app::context::{use_mode, use_panels, use_pauser, use_playback, use_tools, use_url};
+use crate::app::context::{
+    use_mode, use_panels, use_pauser, use_playback, use_scroller, use_tools, use_url,
+};
 
 /// A CSS selector for the elements that handle keyboard input themselves.
 pub const CONTROLS: &str =
@@ -23,11 +25,11 @@ pub fn listen() {
 fn key_handler() -> impl Fn(web_sys::KeyboardEvent) + Copy {
     let (url, playback) = (use_url(), use_playback());
     let (tools, mode) = (use_tools(), use_mode());
-    let (panels, pauser) = (use_panels(), use_pauser());
+    let (panels, pauser, scroller) = (use_panels(), use_pauser(), use_scroller());
     move |event| {
         let matches = |selector| browser::is_within(&event, selector);
         let (is_in_control, is_in_player) =
-            (matches(CONTROLS), matches(".play, .scrubber, .cards-toggle"));
+            (matches(CONTROLS), matches(".play, .scrubber, .cards-toggle, .view-switch"));
         let has_ctrl = event.ctrl_key() || event.meta_key();
         let is_figure = url.place() == Placement::Embedded;
         let shows_whole_run = !mode.get().is_in_playback();
@@ -54,5 +56,8 @@ fn key_handler() -> impl Fn(web_sys::KeyboardEvent) + Copy {
             _ => return,
         }
         event.prevent_default();
+        if !has_ctrl && event.key() != "Escape" {
+            scroller.reveal_above_buttons();
+        }
     }
 }

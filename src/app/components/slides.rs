@@ -44,7 +44,9 @@ pub fn SlideControls(
         move || if mode.get_untracked().is_live() { pauser.resume() } else { forward.run(()) };
     let leave = move || {
         url.update_view(|view| view.present = false);
-        request_animation_frame(|| browser::focus("[data-id=Tools], .lesson [data-id=present]"));
+        request_animation_frame(|| {
+            browser::focus("[data-id=Tools], .step-links [data-id=present]")
+        });
         if document().fullscreen_element().is_some() {
             document().exit_fullscreen();
         }

@@ -4,6 +4,7 @@ use leptos::prelude::*;
 use locksim_params::schema;
 use locksim_view::player::Input;
 
+use super::cards_slot::CardsToggle;
 use super::log::Log;
 use super::panel_frame::{PanelHeader, Panels};
 use super::sentence::WorkloadSelect;
@@ -48,6 +49,7 @@ pub fn ToolsMenu() -> impl IntoView {
     };
     view! {
         <div class="toolbar">
+            <CardsToggle />
             <ActiveTools />
             <button class="txt menu-button" data-id="Tools" popovertarget="tools-menu">"Tools"</button>
             <div id="tools-menu" popover node_ref=menu on:click=on_click on:change=on_change

@@ -6,4 +6,5 @@ pub mod next_step;
 pub mod pauser;
 pub mod playback;
 pub mod resizer;
+pub mod scroller;
 pub mod tools;

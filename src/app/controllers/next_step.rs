@@ -96,6 +96,12 @@ impl NextStep {
                         self.suggestion(&recent.reply, action).is_some()
                     })
             }
+            // The lesson's own button skips, so a step gains no button while it plays.
+            Action::Skip if self.url.place() == Placement::Lesson => {
+                self.url.allows_live_pause()
+                    || self.url.is_client_view()
+                    || self.url.is_presenting()
+            }
             Action::ResumeEarly | Action::Resume | Action::Skip | Action::Reveal => true,
         }
     }
@@ -103,16 +109,12 @@ impl NextStep {
     /// Carries out the action of a button, if it has one.
     pub fn perform(self, action: Option<Action>) {
         match action {
-            Some(Action::Pause | Action::PauseLonger) => {
-                self.pauser.pause();
-                self.playback.reveal();
-            }
+            Some(Action::Pause | Action::PauseLonger) => self.pauser.pause(),
             Some(Action::ResumeEarly | Action::Resume) => self.pauser.resume(),
             Some(Action::Skip) => self.player.show_whole_run(),
             Some(Action::Reveal) => {
                 self.navigator.edit_view(|view| view.client_view = false);
                 self.playback.play(Story::first_fault_ms);
-                self.playback.reveal();
             }
             Some(action @ (Action::FollowUp | Action::Detour)) => self.follow_up(action),
             None => {}
@@ -199,6 +201,5 @@ impl NextStep {
                 story.keyframes[story.first_new_keyframe(before.story())].start_ms()
             }
         });
-        self.playback.reveal();
     }
 }

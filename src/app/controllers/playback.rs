@@ -3,10 +3,9 @@
 
 use leptos::prelude::*;
 use locksim_analysis::snapshot::Moment;
-use locksim_view::diagram::{Placement, Story};
+use locksim_view::diagram::Story;
 use locksim_view::player::Input;
 
-use crate::app::browser;
 use crate::app::state::cards::CardsState;
 use crate::app::state::drag::DragState;
 use crate::app::state::player::PlayerState;
@@ -68,20 +67,6 @@ impl Playback {
             let from = Some(from(scene.story())).filter(|from| *from < until).unwrap_or_default();
             self.player.play(Input::Play(from), scene, until);
         });
-    }
-
-    /// Scrolls the timeline and its caption into view. Only the main page scrolls by itself.
-    pub fn reveal(self) {
-        if self.run.scene_untracked().placement == Placement::Page {
-            request_animation_frame(|| {
-                // If not all of these fit, the later ones win.
-                for part in
-                    ["#simulator .actions", "#simulator .diagram", "#simulator .caption-text"]
-                {
-                    browser::scroll_into_view(part);
-                }
-            });
-        }
     }
 
     /// Returns the position where playback must stop, in milliseconds. During a quiz, that is just

@@ -5,7 +5,7 @@ use locksim_params::{ComparisonTarget, Quiz, QuizSubject, ResolvedQuery};
 use locksim_view::diagram::Placement;
 
 use super::navigator::Navigator;
-use super::playback::Playback;
+use super::scroller::Scroller;
 use crate::app::browser;
 use crate::app::state::mode::Mode;
 use crate::app::state::panels::{Panel, PanelState};
@@ -53,7 +53,7 @@ pub struct Tools {
     mode: Memo<Mode>,
     panels: PanelState,
     navigator: Navigator,
-    playback: Playback,
+    scroller: Scroller,
 }
 
 impl Tools {
@@ -64,7 +64,7 @@ impl Tools {
             mode: expect_context(),
             panels: expect_context(),
             navigator: expect_context(),
-            playback: expect_context(),
+            scroller: expect_context(),
         }
     }
 
@@ -112,7 +112,7 @@ impl Tools {
                         .then_some(Quiz { subject: QuizSubject::Stored, at: None });
                     view.client_view = tool == Tool::ClientView;
                 });
-                self.playback.reveal();
+                self.scroller.reveal();
                 "#simulator .play"
             }
         };

@@ -15,8 +15,9 @@ use crate::app::browser;
 use crate::app::components::page_title::PageTitle;
 use crate::app::components::panels::faults::Faults;
 use crate::app::components::panels::options::Settings;
+use crate::app::components::stage::Stage;
 use crate::app::components::timeline::Timeline;
-use crate::app::context::{use_navigator, use_panels, use_quiz, use_run, use_url};
+use crate::app::context::{use_navigator, use_panels, use_quiz, use_run, use_scroller, use_url};
 use crate::app::controllers::navigator::Navigator;
 use crate::app::state::panels::Panel;
 use crate::app::state::url::{Change, UrlState};
@@ -133,17 +134,19 @@ fn Task(
     // not created until the timeline is in the DOM.
     let follows_rules = RwSignal::new(false);
     Effect::new(move || follows_rules.set(exercise.rule_violation(&url.run()).is_none()));
+    let controls = view! { <Show when=move || follows_rules.get()><Controls exercise /></Show> };
+    let scroller = use_scroller();
+    on_cleanup(move || scroller.release());
+    let next = move |_| open_exercise(url, navigator, solutions, number + 1);
     view! {
         {(url.place() != Placement::Page).then(|| view! { <h2 id="title">{format!("{number}. {}", exercise.title)}</h2> })}
         <p class="task">{exercise.task}</p>
-        <Show when=move || follows_rules.get()><Controls exercise /></Show>
-        <Timeline />
-        <ResultStrip grader>
-            <button class="btn primary next-btn" hidden=move || !(has_next && grader.is_solved()) on:click=move |_| open_exercise(url, navigator, solutions, number + 1)>
-                "Next exercise"
-            </button>
-        </ResultStrip>
-        <Show when=move || grader.is_solved()><p class="takeaway">{exercise.takeaway}</p></Show>
+        <Stage controls=controls.into_any() figure=Timeline().into_any()>
+            <ResultStrip grader takeaway=exercise.takeaway>
+                <button class="btn next-btn" class:primary=move || grader.is_solved() hidden=!has_next on:click=next>"Next exercise"</button>
+            </ResultStrip>
+        </Stage>
+        <p class="grade-reason" aria-live="polite">{move || Some(grader.grade.get()?.reason)}</p>
         {move || grader.grade.get()?.bounds.map(|bounds| view! { <p class="small"><b>"Search bounds: "</b>{bounds}</p> })}
         <Help number exercise grader />
     }
@@ -163,7 +166,7 @@ fn Controls(exercise: &'static Exercise) -> impl IntoView {
 /// buttons.
 #[component]
 fn Help(number: u8, exercise: &'static Exercise, grader: Grader) -> impl IntoView {
-    let (url, navigator) = (use_url(), use_navigator());
+    let (url, navigator, scroller) = (use_url(), use_navigator(), use_scroller());
     let (shown, count) = (RwSignal::new(0), exercise.hints.len());
     let hints = move || {
         exercise
@@ -182,9 +185,12 @@ fn Help(number: u8, exercise: &'static Exercise, grader: Grader) -> impl IntoVie
         navigator.edit_view(|view| view.impossible = true);
         // The button goes if the claim is right.
         browser::focus_in_place("#simulator .play");
+        scroller.reveal();
     };
-    let restart =
-        move |_| navigator.navigate(Change::Step, answer_query(url, number, Query::default()));
+    let restart = move |_| {
+        navigator.navigate(Change::Step, answer_query(url, number, Query::default()));
+        scroller.reveal();
+    };
     view! {
         <ol class="hints" aria-live="polite">{hints}</ol>
         <p class="row">

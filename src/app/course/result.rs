@@ -101,10 +101,18 @@ impl Grader {
 
 /// The bar below the timeline, which shows the grade or, during playback, the caption.
 #[component]
-pub fn ResultStrip(grader: Grader, children: Children) -> impl IntoView {
+pub fn ResultStrip(
+    grader: Grader,
+    /// The text below the headline of a correct answer.
+    takeaway: &'static str,
+    children: Children,
+) -> impl IntoView {
     let timeline = use_timeline();
     let at_rest = Signal::derive(move || match grader.grade.get() {
-        Some(grade) => CaptionText { headline: grade.title, note: grade.reason },
+        Some(grade) if grade.is_solved => {
+            CaptionText { headline: grade.title, note: takeaway.into() }
+        }
+        Some(grade) => CaptionText::headline(grade.title),
         None if grader.needs_search.get() => {
             CaptionText::headline("Searching for a counterexample …".into())
         }
@@ -116,7 +124,6 @@ pub fn ResultStrip(grader: Grader, children: Children) -> impl IntoView {
     });
     view! {
         <div class="strip">
-            <PlayButton />
             <div class="caption-text" aria-live="polite">
                 <p class="cap">{move || text.get().headline}</p>
                 <p class="explanation">{move || text.get().note}</p>
@@ -125,7 +132,8 @@ pub fn ResultStrip(grader: Grader, children: Children) -> impl IntoView {
                 </Show>
             </div>
             <CaptionSpace at_rest />
-            <div class="actions">{children()}</div>
+            <PlayButton />
+            {children()}
         </div>
     }
 }

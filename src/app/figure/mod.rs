@@ -11,9 +11,11 @@ use locksim_view::embed::{has_full_sentence, inline_settings};
 use serde_json::json;
 
 use crate::app::browser;
-use crate::app::components::caption::{Caption, RunCaptionSpace};
+use crate::app::components::caption::{Answers, Caption, PlayButton, RunCaptionSpace, Steps};
+use crate::app::components::cards_slot::CardsToggle;
+use crate::app::components::next_button::{AlternativeButton, NextButton, use_offer};
 use crate::app::components::panel_frame::MapPanel;
-use crate::app::components::run_view::{Notices, RunView, init_page};
+use crate::app::components::run_view::{Notices, SteadyHeight, Views, init_page};
 use crate::app::components::sentence::{Sentence, Settings, ShortSentence};
 use crate::app::components::toolbar::FigureToolbar;
 use crate::app::context::{
@@ -56,14 +58,39 @@ pub fn Figure(
         <div data-shown=move || url.query().print() data-headline=headline data-answer=answer data-root-disclosure=disclosure>
             <For each=controls key=Clone::clone let:_controls>
                 <Notices />
-                <div class="stage">
-                    <MapPanel />
-                    <RunView controls=Controls().into_any()>
-                        <Caption><RunCaptionSpace /><ResetButton host_query /><SkipButton /><SimulatorLink /></Caption>
-                    </RunView>
-                </div>
+                <div class="with-map"><MapPanel /><RunView host_query /></div>
                 <FigureToolbar />
             </For>
+        </div>
+    }
+}
+
+/// The controls, the timeline and the caption. Unlike the stage, they do not depend on the window.
+#[component]
+fn RunView(host_query: ReadSignal<String>) -> impl IntoView {
+    let (url, timeline, offer) = (use_url(), use_timeline(), use_offer());
+    let class = move || {
+        if url.allows_live_pause() {
+            "run has-cards has-pause"
+        } else if url.has_state_view() {
+            "run has-cards"
+        } else {
+            "run"
+        }
+    };
+    let has_buttons_last = untrack(|| url.is_compact_figure());
+    view! {
+        <div class=class style=move || timeline.height_style()>
+            <SteadyHeight><Controls /><CardsToggle /></SteadyHeight>
+            <Views />
+            <Caption>
+                <PlayButton />
+                {has_buttons_last.then(Steps)}
+                <div class="actions"><Answers /><NextButton offer /></div>
+                <AlternativeButton offer />
+                {(!has_buttons_last).then(Steps)}
+                <RunCaptionSpace /><ResetButton host_query /><SkipButton /><SimulatorLink />
+            </Caption>
         </div>
     }
 }
@@ -75,7 +102,7 @@ fn Controls() -> impl IntoView {
     let is_wanted = Memo::new(move |_| !inline_settings(&url.query()).is_empty());
     let is_full = has_full_sentence(url.query_untracked().view.controls);
     view! {
-        <Sentence>{if is_full { Settings().into_any() } else { ShortSentence().into_any() }}</Sentence>
+        <Sentence>{if is_full { view! { <Settings /> }.into_any() } else { ShortSentence().into_any() }}</Sentence>
         <div class="inline-settings" hidden=move || mode.get().is_guessing()>
             <Lazy chunk=Chunk::InlineSettings is_wanted />
         </div>

@@ -10,6 +10,7 @@ use locksim_view::diagram::{Scene, Story};
 use crate::app::browser;
 use crate::app::controllers::navigator::Navigator;
 use crate::app::controllers::playback::Playback;
+use crate::app::controllers::scroller::Scroller;
 use crate::app::state::mode::Mode;
 use crate::app::state::player::PlayerState;
 use crate::app::state::quiz::QuizState;
@@ -29,6 +30,7 @@ pub struct Lesson {
     timeline: TimelineState,
     playback: Playback,
     navigator: Navigator,
+    scroller: Scroller,
 }
 
 impl Lesson {
@@ -44,6 +46,7 @@ impl Lesson {
             timeline: expect_context(),
             playback: expect_context(),
             navigator: expect_context(),
+            scroller: expect_context(),
         };
         lesson.load(query_string);
         let in_address = || LessonQuery::parse(&browser::query_string()).0;
@@ -82,11 +85,6 @@ impl Lesson {
         self.mode.get().hides_outcome() || self.activity().is_short_of_goal(&self.run.scene().run)
     }
 
-    /// Returns whether the state view is playing, and the takeaway is still to come.
-    pub fn is_demonstrating(self) -> bool {
-        self.position().step().has_state_view && self.mode.get().is_in_playback()
-    }
-
     /// Returns what the current run teaches, after the feedback on the reader's answer, if any.
     pub fn takeaway(self) -> Option<String> {
         let takeaway = self.activity().takeaway(&self.run.scene().run)?;
@@ -117,6 +115,7 @@ impl Lesson {
     }
 
     fn show(self, position: LessonPosition) {
+        self.scroller.release();
         self.position.set(position);
         self.show_run(&self.activity().opening_query().unwrap_or_default());
         self.rewind_slides();
@@ -154,6 +153,8 @@ impl Lesson {
         self.conclude();
         if self.position().step().has_state_view {
             self.playback.play(Story::before_expiry_ms);
+        } else if self.mode.get().shows_map {
+            self.scroller.reveal_top();
         }
     }
 

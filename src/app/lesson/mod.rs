@@ -14,14 +14,17 @@ use locksim_view::text::format_duration;
 use web_sys::HtmlElement;
 
 use crate::app::browser;
-use crate::app::components::caption::Caption;
+use crate::app::components::caption::{Answers, Caption, PlayButton};
+use crate::app::components::cards_slot::ViewSwitch;
 use crate::app::components::field::{Switch, set_key};
 use crate::app::components::map::SingleStrip;
+use crate::app::components::next_button::{NextButton, use_offer};
 use crate::app::components::page_title::PageTitle;
 use crate::app::components::panel_frame::MapPanel;
-use crate::app::components::run_view::{Notices, RunView, init_page};
+use crate::app::components::run_view::{Notices, Views, init_page};
 use crate::app::components::site_frame;
 use crate::app::components::slides::{PresentButton, SlideControls};
+use crate::app::components::stage::Stage;
 use crate::app::context::{use_mode, use_navigator, use_player, use_url};
 use crate::app::state::url::Change;
 
@@ -55,20 +58,35 @@ pub fn LessonPage(query: String) -> impl IntoView {
     let is_finished = Signal::derive(move || finished_step.read().is_some());
     let invites_next =
         Signal::from(Memo::new(move |_| is_finished.get() && !mode.get().is_in_playback()));
-    let controls = move || (move || control(lesson)).into_any();
+    let navigation =
+        move || view! { <StepNavigation lesson is_finished is_prominent=invites_next /> };
+    let stage = move || {
+        let (url, offer) = (use_url(), use_offer());
+        let controls = view! {
+            <p class="puzzle-status" role="status" hidden=move || !shows_map()>{move || shows_map().then(|| lesson.takeaway())}</p>
+            <div class="step-control">
+                {move || control(lesson)}
+                <Show when=move || url.has_state_view()><ViewSwitch /></Show>
+            </div>
+        };
+        let figure = view! { <div class="with-map"><MapPanel /><Views /></div> };
+        view! {
+            <Stage controls=controls.into_any() figure=figure.into_any()>
+                <Caption takeaway is_neutral><Answers /><PlayButton /><NextButton offer is_quiet=invites_next />{navigation()}</Caption>
+            </Stage>
+        }
+    };
     view! {
         <Notices />
         <div class="lesson">
             <Heading lesson />
             <p class="premise" aria-live="polite">{move || lesson.position().step().premise}</p>
-            <p class="puzzle-status" role="status" hidden=move || !shows_map()>{move || shows_map().then(|| lesson.takeaway())}</p>
-            <div class="stage" hidden=is_summary>
-                <MapPanel />
-                <Show when=move || !is_summary()><RunView controls=controls()><Caption takeaway is_neutral is_quiet=invites_next /></RunView></Show>
-            </div>
-            {move || is_summary().then(Summary)}
-            <StepNavigation lesson is_finished is_prominent=invites_next />
+            <Show when=is_summary fallback=stage>
+                <Summary />
+                <div class="dock"><div class="strip">{navigation()}</div></div>
+            </Show>
         </div>
+        <StepLinks lesson />
         <Show when=move || mode.get().is_presenting()>
             <SlideControls forward=move || lesson.next_slide() back=move || lesson.previous_slide() />
         </Show>
@@ -100,10 +118,10 @@ fn Heading(lesson: Lesson) -> impl IntoView {
 }
 
 /// Renders the control of an experiment. The main button and the whole map are part of the run's view instead.
-fn control(lesson: Lesson) -> Option<impl IntoView> {
+fn control(lesson: Lesson) -> Option<AnyView> {
     let Activity::Experiment { control, start, goal } = lesson.activity() else { return None };
     let (url, navigator) = (use_url(), use_navigator());
-    let control = match control {
+    Some(match control {
         Control::Switch(label) => {
             let is_on = Signal::derive(move || goal.is_run(&url.run()));
             let on_change = Callback::new(move |is_on| {
@@ -132,8 +150,7 @@ fn control(lesson: Lesson) -> Option<impl IntoView> {
         Control::Choice(protections) => view! { <Choice protections goal /> }.into_any(),
         &Control::Strip(site) => view! { "Pause" <SingleStrip site /> }.into_any(),
         Control::LivePause | Control::Map { .. } => return None,
-    };
-    Some(view! { <div class="step-control">{control}</div> })
+    })
 }
 
 /// One button for each protection. The chosen one is marked as right or wrong.
@@ -152,7 +169,7 @@ fn Choice(protections: &'static [Protection], goal: &'static Example) -> impl In
     view! { <div class="answers" role="group" aria-label="Protections">{protections.iter().map(button).collect_view()}</div> }
 }
 
-/// The bar with Back and Next. Until the reader has done what the step asks for, Next is replaced by
+/// Back and Next. Until the reader has done what the step asks for, Next is replaced by
 /// Show me, which does it. After the last step, it leads to the exercises.
 #[component]
 fn StepNavigation(
@@ -160,32 +177,22 @@ fn StepNavigation(
     is_finished: Signal<bool>,
     is_prominent: Signal<bool>,
 ) -> impl IntoView {
-    let (url, player) = (use_url(), use_player());
+    let (mode, player) = (use_mode(), use_player());
     let is_finished = move || is_finished.get();
-    let simulator_url = move || {
-        let query = *url.query();
-        ["./?", &Query { view: query.view.for_full_page(), ..query }.print()].concat()
-    };
     let is_last = move || lesson.position().next().is_none();
     let go = move |neighbor: fn(LessonPosition) -> Option<LessonPosition>| {
         let Some(position) = neighbor(lesson.position()) else { return };
-        // The button keeps the focus unless it becomes unavailable or may scroll out of view.
-        if neighbor(position).is_none() || window().scroll_y() != Ok(0.0) {
-            browser::focus("#title");
-        }
         lesson.open(position);
-        // On a low screen, a longer step pushes the button out of view.
+        // The button keeps the focus, unless the new step disables it, replaces it or has no room for it.
         request_animation_frame(|| {
-            if browser::find(".step-navigation :focus")
-                .as_ref()
-                .is_some_and(browser::is_below_viewport)
-            {
+            let button = browser::find(".step-navigation :enabled:focus");
+            if button.as_ref().is_none_or(browser::is_below_viewport) {
                 browser::focus("#title");
             }
         });
     };
     // Next would leave the step before its takeaway has appeared.
-    let is_skip = move || is_finished() && lesson.is_demonstrating();
+    let is_skip = move || is_finished() && mode.get().is_in_playback();
     // Unlike a memo, an effect can miss a change of a memo that it also reads through another.
     let label = Memo::new(move |_| {
         if is_skip() {
@@ -208,13 +215,27 @@ fn StepNavigation(
     view! {
         <nav class="step-navigation" aria-label="Steps">
             <button class="btn" data-id="back" disabled=move || lesson.position().previous().is_none() on:click=move |_| go(LessonPosition::previous)>"Back"</button>
-            <a class="txt" data-id="open" hidden=is_last href=simulator_url>"Open in the simulator"</a>
-            <PresentButton on_enter=move || lesson.rewind_slides() />
             <button class="btn forward" class:primary=is_prominent data-id="forward" hidden=is_last on:click=advance>
                 {label}
             </button>
             <a class="btn forward primary" href="exercises.html" hidden=move || !is_last()>"Exercises"</a>
         </nav>
+    }
+}
+
+/// The ways to see a step other than in the lesson.
+#[component]
+fn StepLinks(lesson: Lesson) -> impl IntoView {
+    let url = use_url();
+    let simulator_url = move || {
+        let query = *url.query();
+        ["./?", &Query { view: query.view.for_full_page(), ..query }.print()].concat()
+    };
+    view! {
+        <p class="step-links row small">
+            <a class="txt" data-id="open" hidden=move || lesson.position().next().is_none() href=simulator_url>"Open in the simulator"</a>
+            <PresentButton on_enter=move || lesson.rewind_slides() />
+        </p>
     }
 }
 

@@ -11,13 +11,16 @@ use locksim_view::diagram::Placement;
 use locksim_view::text::{premise, workload_note};
 
 use crate::app::browser;
-use crate::app::components::caption::{Caption, PrintedUrl};
+use crate::app::components::caption::{Answers, Caption, PlayButton, PrintedUrl, Steps};
+use crate::app::components::cards_slot::ViewSwitch;
 use crate::app::components::log::Log;
+use crate::app::components::next_button::{AlternativeButton, NextButton, use_offer};
 use crate::app::components::panel_frame::{MapPanel, Panels};
-use crate::app::components::run_view::{Notices, RunView, init_page};
+use crate::app::components::run_view::{Notices, Views, init_page};
 use crate::app::components::sentence::{Sentence, Settings};
 use crate::app::components::site_frame;
 use crate::app::components::slides::SlideControls;
+use crate::app::components::stage::Stage;
 use crate::app::components::toolbar::ToolsMenu;
 use crate::app::context::{
     use_mode, use_navigator, use_panels, use_playback, use_run, use_timeline, use_url,
@@ -51,9 +54,7 @@ impl Prerendered {
         Prerendered {
             default_follow_up: browser::find("[data-follow-up]")
                 .and_then(|page| page.get_attribute("data-follow-up")),
-            diagram_width: browser::timeline_container()
-                .map(|diagram| diagram.client_width().into())
-                .filter(|width| *width > 0.0),
+            diagram_width: browser::timeline_container().as_ref().and_then(browser::layout_width),
             can_defer_log: browser::find(".step-log")
                 .as_ref()
                 .is_some_and(browser::is_below_viewport),
@@ -84,19 +85,26 @@ pub fn Simulator(
     // For any other run, it would count as the previous response, and be shown for a moment.
     let reply = reply.filter(|_| untrack(|| url.run()) == request.0);
     use_run().follow_ups().preload(reply.map(|reply| Response { request, reply }.into()));
-    let height = move || format!("--height: {}", timeline.frame().diagram.height as i32);
+    let offer = use_offer();
     place_toolbar();
     let controls =
-        view! { <Notices /> <Sentence><Settings /></Sentence> <WorkloadNote /> }.into_any();
+        view! { <Notices /> <Sentence><Settings><ViewSwitch /></Settings></Sentence> <WorkloadNote /> }.into_any();
     view! {
         <div class="masthead">
             <h1>"A lock can expire while its holder still uses it"</h1>
             <p class="intro">{move || premise(url.run().setup())}</p> " "
             <a class="start" data-id="lesson" href="learn.html">"Start the lesson"</a>
         </div>
-        <div class="workbench" style=height data-follow-up=default_follow_up>
-            <Experiments />
-            <RunView controls><Caption /></RunView>
+        <div class="workbench" style=move || timeline.height_style() data-follow-up=default_follow_up>
+            <Experiments class="experiments wide-only" />
+            <div class="main-column">
+                <Stage controls figure=Views().into_any()>
+                    <Caption><Answers /><AlternativeButton offer /><PlayButton /><NextButton offer /></Caption>
+                </Stage>
+                <AlternativeButton offer />
+                <Steps />
+            </div>
+            <Experiments class="experiments phone-only" />
             <div class="side"><ToolsMenu /><div class="panels"><Panels /><MapPanel /></div></div>
             <div class="log-slot">{move || has_log.get().then(Log)}</div>
         </div>
@@ -113,7 +121,7 @@ fn place_toolbar() {
     let (is_wide, panels) = (browser::matches_media("(width >= 1000px)"), use_panels());
     Effect::new(move |_: Option<Option<()>>| {
         let (misplaced, successor) = if is_wide.get() {
-            (".side > .toolbar", ".workbench > .run")
+            (".side > .toolbar", ".main-column")
         } else {
             (".workbench > .toolbar", ".side > .panels")
         };
@@ -125,14 +133,14 @@ fn place_toolbar() {
 
 /// The links to the four experiments, as tabs.
 #[component]
-fn Experiments() -> impl IntoView {
+fn Experiments(class: &'static str) -> impl IntoView {
     let (url, mode) = (use_url(), use_mode());
     let link = move |(label, query): (&'static str, &'static str)| {
         let run = *Query::parse(query).0.run().setup();
         let is_current = move || *url.run().setup() == run && !mode.get().is_client_view();
         view! { <a href=["?", query].concat() data-id=label aria-current=move || is_current().then_some("true")>{label}</a> }
     };
-    view! { <nav class="experiments" aria-label="Things to try">{EXPERIMENTS.map(link)}</nav> }
+    view! { <nav class=class aria-label="Things to try">{EXPERIMENTS.map(link)}</nav> }
 }
 
 /// The line that names a workload other than the default, with the way back.
@@ -143,10 +151,10 @@ fn WorkloadNote() -> impl IntoView {
         navigator.pick(Change::Step, UserChoice::Workload(WorkloadKind::Update));
         browser::focus("[data-id=Scenario]");
     };
-    move || {
-        let note = workload_note(url.run().params()).filter(|_| !mode.get().hides_outcome())?;
-        Some(
-            view! { <p class="workload-note small">{note} " " <button class="txt" on:click=reset>"Back to a single update"</button></p> },
-        )
+    let note = move || workload_note(url.run().params()).filter(|_| !mode.get().hides_outcome());
+    view! {
+        <p class="workload-note small" hidden=move || note().is_none()>
+            <span>{note}</span> " " <button class="txt" data-id="single-update" on:click=reset>"Back to a single update"</button>
+        </p>
     }
 }

@@ -6,7 +6,7 @@ use wasm_bindgen::JsCast as _;
 use web_sys::{Element, HtmlElement};
 
 use crate::app::browser;
-use crate::app::context::{ContextBridge, use_navigator, use_url};
+use crate::app::context::{ContextBridge, use_navigator, use_scroller, use_url};
 use crate::app::lazy::views::{Chunk, load};
 use crate::app::state::url::UrlState;
 
@@ -17,6 +17,7 @@ const ARTICLE_ANCHORS: &str = "#why #pause #expiry #renewal #client-view #delay 
 /// Connects the static sections to the simulator.
 pub fn init() {
     let (url, navigator, contexts) = (use_url(), use_navigator(), expect_context());
+    let scroller = use_scroller();
     Effect::new(move || {
         mount_table_on_demand(url, contexts);
         redirect_legacy_url(url);
@@ -24,10 +25,10 @@ pub fn init() {
             ".experiments a[href^='?'], .run-summary a",
             move |link, query| {
                 navigator.open(*Query::parse(query).0);
-                if link.matches(".run-summary a") == Ok(true) {
-                    browser::focus("#simulator .play");
-                    browser::scroll_into_view(".masthead");
+                if link.matches(".run-summary a, .phone-only a") == Ok(true) {
+                    browser::focus_in_place("#simulator .play");
                 }
+                scroller.reveal();
             },
         );
     });

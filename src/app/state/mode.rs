@@ -180,17 +180,12 @@ impl Mode {
             PageLayout::Slides => Some("slides"),
             PageLayout::Exercise => Some("exercise"),
         };
-        let panel = self.panel.map(|panel| match panel {
-            Panel::Compare => "compare",
-            Panel::Faults => "faults",
-            Panel::Options => "options",
-        });
         [
             ("data-disclosure", self.disclosure.attribute()),
             ("data-playback", self.is_in_playback().then_some("in-progress")),
             ("data-live", self.is_live().then_some("")),
             ("data-layout", layout),
-            ("data-panel", panel),
+            ("data-panel", self.panel.map(Panel::attribute)),
             ("data-map", self.shows_map.then_some("")),
             ("data-cards", self.shows_cards().then_some("")),
         ]

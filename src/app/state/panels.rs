@@ -12,6 +12,15 @@ pub enum Panel {
 }
 
 impl Panel {
+    /// Returns the value of the root element's `data-panel`.
+    pub fn attribute(self) -> &'static str {
+        match self {
+            Panel::Compare => "compare",
+            Panel::Faults => "faults",
+            Panel::Options => "options",
+        }
+    }
+
     /// Returns the panel that should be open when `query` is loaded, if any.
     pub fn opened_by(query: &Query) -> Option<Panel> {
         match query.view.analysis {

@@ -4,9 +4,7 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 use locksim_model::Time;
-use locksim_view::diagram::{
-    Diagram, Layout, Markers, Placement, Playhead, Scene, SceneOptions, TimeAxis,
-};
+use locksim_view::diagram::{Diagram, Markers, Placement, Playhead, Scene, SceneOptions, TimeAxis};
 
 use super::drag::DragState;
 use super::mode::Mode;
@@ -72,9 +70,8 @@ impl TimelineState {
             let has_other_text = is_live.get()
                 || quiz.question().is_some()
                 || player.get().verdict_override().is_some();
-            // The fault editor draws over the diagram, and on a phone, Options covers the steps.
-            let is_covered = panels.is_open(Panel::Faults)
-                || panels.is_open(Panel::Options) && width.get() < Layout::WIDE_MIN_WIDTH;
+            // The fault editor draws over the diagram.
+            let is_covered = panels.is_open(Panel::Faults);
             if has_other_text || is_covered { Markers::Hidden } else { markers.get() }
         });
         let shows_cards = Memo::new(move |_| mode.get().shows_cards());
@@ -150,6 +147,11 @@ impl TimelineState {
 
     pub fn axis_untracked(self) -> Arc<TimeAxis> {
         self.axis.get_untracked()
+    }
+
+    /// Returns the declaration that tells style sheets the height of the diagram's layout.
+    pub fn height_style(self) -> String {
+        format!("--height: {}", self.frame().diagram.height as i32)
     }
 
     /// Returns the layout width in pixels.

@@ -180,7 +180,7 @@ for (const host of HOSTS) {
     await page.route(/^https:/, (route) => route.abort());
     const errors: Error[] = [];
     page.on("pageerror", (error) => errors.push(error));
-    for (const width of [390, 1280]) {
+    for (const width of [390, 1366]) {
       await page.setViewportSize({ width, height: 1000 });
       const shift = await layoutShift(page, host, url);
       console.log(`${host.name} at ${width} px: layout shift ${shift.toFixed(4)}`);

@@ -10,6 +10,7 @@ import {
   open,
   scrollsHorizontally,
   useTool,
+  WINDOWS,
 } from "../simulator";
 
 const REDISSON = "library=redisson&lease=10&renew=off&work=25&protects=effect";
@@ -106,7 +107,7 @@ void report() {}`;
 test("a pasted configuration gets its fix as an edit, on the first screen of the answer on a phone", {
   tag: ["@layout", "@smoke"],
 }, async ({ page }) => {
-  await page.setViewportSize({ width: 390, height: 844 });
+  await page.setViewportSize(WINDOWS.phone);
   await page.goto("check.html");
   await expect(page.getByRole("heading", { level: 1 })).toBeInViewport();
   await paste(page).fill(JOBS);
@@ -294,7 +295,7 @@ for (const colorScheme of ["light", "dark"] as const) {
     });
     await expect(page.getByRole("img", { name: /^Failover time/ })).toBeVisible();
     expect(await axeViolations(page)).toEqual([]);
-    for (const width of [320, 768, 900, 1280]) {
+    for (const width of [320, 768, 900, 1366]) {
       await page.setViewportSize({ width, height: 800 });
       expect(await scrollsHorizontally(page), `${width} px`).toBe(false);
     }

@@ -1,7 +1,7 @@
 // The exercises, solved through the UI as a student would solve them.
 
 import { expect, type Locator, type Page, test } from "@playwright/test";
-import { axeViolations, caption, collectErrors, open, scrollsHorizontally } from "../simulator";
+import { axeViolations, caption, collectErrors, open, scrollsHorizontally, WINDOWS } from "../simulator";
 
 /** A control's role and name, and the value to enter. If several match, the last is used. */
 type Action = ["button" | "checkbox" | "textbox" | "combobox", string, string?];
@@ -91,9 +91,9 @@ async function solveAll(page: Page, perform: typeof byTouch) {
 }
 
 test.describe("on a phone", () => {
-  test.use({ viewport: { width: 390, height: 844 }, hasTouch: true });
+  test.use({ viewport: WINDOWS.phone, hasTouch: true });
 
-  test("every exercise can be solved by touch, and progress is saved", async ({ page }) => {
+  test("every exercise can be solved by touch, and progress is saved @wide", async ({ page }) => {
     await solveAll(page, byTouch);
     await page.goto("exercises.html");
     await expect(page.locator("nav .solved")).toHaveCount(SOLUTIONS.length);
@@ -117,7 +117,9 @@ test("a submitted link shows its grade or why it is invalid", async ({ page }) =
   await expect(caption(page)).toHaveText("Solved. A’s write is lost.");
   await expect(page.locator("nav .solved")).toHaveCount(0);
   await page.goto("exercises.html?exercise=5&pause=5.2");
-  await expect(page.locator(".explanation")).toHaveText("storage=any: this exercise requires storage to be “fencing”.");
+  await expect(page.locator(".grade-reason")).toHaveText(
+    "storage=any: this exercise requires storage to be “fencing”.",
+  );
   await page.getByRole("button", { name: "Start over" }).click();
   await expect(caption(page)).toHaveText("Not yet. B’s write is safe.");
   await expect(page.getByRole("slider")).toHaveCount(2);

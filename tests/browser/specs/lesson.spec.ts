@@ -3,14 +3,15 @@
 import { expect, type Page, test } from "@playwright/test";
 import {
   axeViolations,
+  COMMON_WINDOWS,
   caption,
   collectErrors,
   diagram,
+  expectStageToFit,
   expectToFit,
-  HAS_PINNED_FONTS,
-  SCREENS,
   scrollsHorizontally,
   speedUpPlayback,
+  WINDOWS,
 } from "../simulator";
 
 const next = (page: Page) => page.getByRole("button", { name: "Next", exact: true });
@@ -83,21 +84,22 @@ async function walk(page: Page, check: () => Promise<void>) {
   expect(errors).toEqual([]);
 }
 
-for (const size of SCREENS) {
-  test(`every step shows its premise, diagram, verdict and Next together at ${size.width} px, and nothing scrolls`, {
-    tag: ["@layout", "@smoke"],
+for (const size of [WINDOWS.smallPhone, WINDOWS.laptop]) {
+  test(`every step opens with its premise and buttons, and brings its result into view at ${size.width} px`, {
+    tag: "@smoke",
   }, async ({ page }) => {
     await page.setViewportSize(size);
+    let openingText = "";
+    let step = "";
     await walk(page, async () => {
-      await expectToFit(next(page).or(showMe(page)));
-      // The full map may scroll.
-      if (!HAS_PINNED_FONTS || page.url().endsWith("step=map")) return;
-      const bar = (await page.getByRole("navigation", { name: "Steps" }).boundingBox())!;
-      for (const part of [page.locator(".premise"), diagram(page), page.locator("#simulator .strip")]) {
-        const { y, height } = (await part.boundingBox())!;
-        expect.soft(y + height, page.url()).toBeLessThanOrEqual(bar.y);
-      }
-      expect.soft(await page.evaluate(() => scrollY), page.url()).toBe(0);
+      const [dock, premise] = [page.locator(".dock .strip"), page.locator(".premise")];
+      await expectToFit(dock);
+      if (step !== (await premise.innerText())) {
+        [step, openingText] = [await premise.innerText(), await dock.innerText()];
+        await expectToFit(premise);
+      } else if (page.url().endsWith("step=map")) {
+        for (const part of [".puzzle-status", ".map-strip"]) await expectToFit(page.locator(part).first());
+      } else if (openingText !== (await dock.innerText())) await expectStageToFit(page);
     });
   });
 }
@@ -106,7 +108,7 @@ for (const [name, viewport, colorScheme] of [
   ["320 px", { width: 320, height: 640 }, "dark"],
   ["200 % zoom", { width: 640, height: 360 }, "light"],
 ] as const) {
-  test(`every step works at ${name} without horizontal overflow or axe violations`, async ({ page }) => {
+  test(`every step works at ${name} without horizontal overflow or axe violations @wide`, async ({ page }) => {
     await page.setViewportSize(viewport);
     await page.emulateMedia({ colorScheme });
     await walk(page, async () => {
@@ -131,7 +133,7 @@ test("the URL names the step through the list of chapters, a reload and Back", {
   await expect(page.locator(".page-title button")).toHaveText("9 of 22");
   await page.getByRole("switch", { name: "Fencing" }).click();
   await expect(page).toHaveURL(/learn\.html\?step=fencing$/);
-  await expect(page.locator(".lesson").getByRole("link", { name: "Open in the simulator" })).toHaveAttribute(
+  await expect(page.locator(".step-links").getByRole("link", { name: "Open in the simulator" })).toHaveAttribute(
     "href",
     /^\.\/\?storage=fencing&/,
   );
@@ -212,15 +214,13 @@ test("a right choice that accepts a duplicate says so, and its headline is not r
 });
 
 test("the puzzle shows all of storage's code, whichever defenses are on", { tag: "@layout" }, async ({ page }) => {
-  for (const size of SCREENS) {
+  for (const size of COMMON_WINDOWS) {
     await page.setViewportSize(size);
     await openLesson(page, "step=map");
-    const bar = (await page.getByRole("navigation", { name: "Steps" }).boundingBox())!;
     await expect(page.locator(".defenses button")).toHaveCount(6);
     for (const defense of await page.locator(".defenses button").all()) {
       await defense.click();
-      const { y, height } = (await page.locator(".storage-code").boundingBox())!;
-      expect(y + height, await defense.innerText()).toBeLessThanOrEqual(bar.y);
+      await expectToFit(page.locator(".storage-code"));
     }
   }
 });

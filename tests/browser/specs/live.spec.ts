@@ -4,13 +4,15 @@ import { Figure, openHost, openShare, SCRIPT } from "../host";
 import {
   axeViolations,
   blockRequests,
+  COMMON_WINDOWS,
   caption,
   collectErrors,
   diagram,
+  expectStageToFit,
   expectToFit,
   open,
-  SCREENS,
   stepLog,
+  WINDOWS,
 } from "../simulator";
 
 const main = (page: Page) => page.locator("[data-id=next]");
@@ -32,6 +34,15 @@ async function playUntil(page: Page, isDone: () => Promise<boolean>) {
     expect(frame, await caption(page).innerText()).toBeLessThan(600);
     for (let step = 0; step < 4; step++) await page.clock.fastForward(60);
   }
+}
+
+/** Expects the main button's sides and bottom where they were. A page scrolls only by whole pixels. */
+async function expectButtonAt(page: Page, box: { x: number; y: number; width: number; height: number }) {
+  const shift = async () => {
+    const { x, y, width, height } = (await main(page).boundingBox())!;
+    return Math.hypot(x - box.x, width - box.width, y + height - box.y - box.height);
+  };
+  await expect.poll(shift).toBeLessThanOrEqual(1);
 }
 
 const playToCaption = (page: Page, text: string) =>
@@ -72,10 +83,10 @@ for (const [query, moment, verdict, invitation] of [
   });
 }
 
-for (const size of SCREENS) {
-  test(`the prominent button leads through the loss and fencing, and never moves at ${size.width} px`, {
-    tag: "@layout",
-  }, async ({ page }) => {
+for (const size of Object.values(WINDOWS))
+  test(`the prominent button leads through the experiments to the lesson, and stays under the pointer at ${size.width} px`, async ({
+    page,
+  }) => {
     await page.setViewportSize(size);
     await openWithClock(page);
     const box = (await main(page).boundingBox())!;
@@ -83,28 +94,33 @@ for (const size of SCREENS) {
       ["Pause A yourself", "Now resume A."],
       ["Resume A", "B’s write is lost."],
       ["Protect B’s write", "B’s write is safe."],
-      ["only slightly late", "A’s write is lost."],
+      ["Let A try again", "A’s and B’s writes are safe."],
+      ["What if a clock jumps?", "A’s write is lost."],
+      ["Protect A’s write", "A’s write is safe."],
     ]) {
       await expect(page.locator(".primary:visible")).toHaveText([new RegExp(label)]);
       await page.mouse.click(box.x + 4, box.y + box.height / 2);
+      await page.clock.runFor(20);
       await playUntil(page, async () => {
-        expect(await main(page).boundingBox()).toMatchObject({ x: box.x, y: box.y, width: box.width });
+        await expectButtonAt(page, box);
         return page.locator(".primary").isVisible();
       });
       await expect(caption(page)).toContainText(result);
       await expect(main(page)).toBeFocused();
-      for (const part of [page.locator(".cards"), caption(page), main(page)]) {
-        const { y, height } = (await part.boundingBox())!;
-        expect(y >= 0 && y + height <= size.height).toBe(true);
-      }
+      await expectStageToFit(page);
     }
-    for (const label of ["Close this gap", "Start over"]) {
-      await main(page).filter({ hasText: label }).click();
-      await playToInvitation(page);
-    }
-    await expect(caption(page)).toHaveText("B’s write is lost.");
+    await main(page).filter({ hasText: "Take the lesson" }).click();
+    await expect(page).toHaveURL(/learn\.html$/);
   });
 
+test("after fencing, the link leads to the gap", async ({ page }) => {
+  await open(page);
+  for (const name of ["Protect B’s write", "Skip to the end", "What if A resumes before B writes?", "Skip to the end"])
+    await page.getByRole("button", { name }).click();
+  await expect(caption(page)).toHaveText("A’s write is lost.");
+});
+
+for (const size of COMMON_WINDOWS) {
   for (const url of ["learn.html?step=pause", "v1/?state=on"])
     test(`the button of ${url} never moves at ${size.width} px`, { tag: "@layout" }, async ({ page }) => {
       await page.setViewportSize(size);
@@ -113,7 +129,7 @@ for (const size of SCREENS) {
       for (const result of ["Now resume A.", "B’s write is lost."]) {
         await main(page).click();
         await playUntil(page, async () => {
-          expect(await main(page).boundingBox()).toEqual(box);
+          await expectButtonAt(page, box!);
           return (await caption(page).innerText()).includes(result);
         });
         await expect(page.locator(".primary:visible")).toHaveCount(1);
@@ -149,7 +165,8 @@ for (const [name, cancel, search, entries] of CANCELS) {
 test("canceling does not scroll the page", async ({ page }) => {
   await open(page);
   await main(page).click();
-  await page.evaluate(() => scrollTo(0, 150));
+  await expect(page.locator(".cards")).toBeVisible();
+  await page.evaluate(() => new Promise(requestAnimationFrame).then(() => scrollTo(0, 150)));
   await page.keyboard.press("Escape");
   await expect.poll(() => page.evaluate(() => [history.state ?? 0, history.scrollRestoration])).toEqual([0, "auto"]);
   expect(await page.evaluate(() => scrollY)).toBe(150);
@@ -204,7 +221,7 @@ for (const [presses, label] of [
     await page.clock.install();
     await page.goto("./", { waitUntil: "domcontentloaded" });
     const box = await main(page).boundingBox();
-    await main(page).click({ clickCount: presses });
+    for (let press = 0; press < presses; press++) await main(page).click();
     unblock();
     await expect(main(page)).toContainText(label);
     await expect(main(page)).toBeFocused();

@@ -41,10 +41,10 @@ for (const name of ["conformance.html", "incidents.html", "embedding.html", "404
     });
   }
 
-  test(`${name} has no horizontal overflow`, async ({ page }) => {
+  test(`${name} has no horizontal overflow @wide`, async ({ page }) => {
     await page.goto(name);
     await unfold(page, "details");
-    for (const width of [320, 768, 1280]) {
+    for (const width of [320, 768, 1366]) {
       await page.setViewportSize({ width, height: 800 });
       expect(await scrollsHorizontally(page), `${width} px`).toBe(false);
     }

@@ -5,12 +5,12 @@ import { expect, type Page, test } from "@playwright/test";
 import {
   axeViolations,
   blockRequests,
+  COMMON_WINDOWS,
   caption,
   collectErrors,
   diagram,
   open,
   pixels,
-  SCREENS,
   scrollsHorizontally,
   stepLog,
   toolsButton,
@@ -23,19 +23,12 @@ const howLong = (page: Page) => page.getByRole("button", { name: "How long can A
 /** Four pages, four experiments, the lesson, five settings, the state, two handles, Play, the pause, the next step, Tools and Share. */
 const MAX_CONTROLS = 22;
 
-for (const { width, height } of SCREENS) {
-  test(`the sentence, diagram, headline and main button are above the fold at ${width} x ${height}`, {
-    tag: "@layout",
-  }, async ({ page }) => {
+for (const { width, height } of COMMON_WINDOWS) {
+  test(`the first screen has at most ${MAX_CONTROLS} controls at ${width} x ${height}`, async ({ page }) => {
     const errors = collectErrors(page);
     await page.setViewportSize({ width, height });
     await open(page);
     await expect(caption(page)).toHaveText("B’s write is lost.");
-    for (const part of [".sentence", ".diagram", ".cap", ".next-btn", ...(width > 640 ? [".reason"] : [])]) {
-      const box = await page.locator(part).first().boundingBox();
-      expect(box!.y, part).toBeGreaterThanOrEqual(0);
-      expect(box!.y + box!.height, part).toBeLessThanOrEqual(height);
-    }
     expect(await page.locator("#simulator .sentence :is(select, input)").count()).toBeLessThanOrEqual(6);
     const isOnScreen = (it: Element) =>
       it.checkVisibility({ visibilityProperty: true }) && it.getBoundingClientRect().top < innerHeight;
@@ -333,7 +326,7 @@ test("a hint says that the pause can be dragged, until it has been", async ({ pa
   await expect.poll(async () => (await pixels(page)) === withHint).toBe(false);
 });
 
-for (const size of SCREENS) {
+for (const size of COMMON_WINDOWS) {
   test(`the diagram stays in place while a handle is dragged at ${size.width} px`, { tag: "@layout" }, async ({
     page,
   }) => {
@@ -553,7 +546,7 @@ for (const colorScheme of ["light", "dark"] as const) {
 }
 
 test("the page does not scroll horizontally", { tag: "@layout" }, async ({ page }) => {
-  for (const width of [320, 360, 768, 1280, 1920]) {
+  for (const width of [320, 360, 768, 1366, 1920]) {
     await page.setViewportSize({ width, height: 800 });
     await open(page, "service=redlock&scenario=clock-jump&clients=5");
     expect(await scrollsHorizontally(page), `${width} px`).toBe(false);
@@ -638,10 +631,10 @@ for (const scenario of ["pause", "check-pause", "partition", "outage", "delay", 
     await expect(page).toHaveURL(/pause=0\.25$/);
   });
 
-test("on a laptop, Tools follows the tabs in the tab order", async ({ page }) => {
+test("on a laptop, the toolbar follows the tabs in the tab order", async ({ page }) => {
   await open(page);
-  await page.locator(".experiments a").last().press("Tab");
-  await expect(page.getByRole("button", { name: "Tools", exact: true })).toBeFocused();
+  await page.locator(".experiments:visible a").last().press("Tab");
+  await expect(page.getByRole("button", { name: "Show the state" })).toBeFocused();
 });
 
 for (const tool of ["Quiz", "Client view"])

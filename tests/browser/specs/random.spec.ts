@@ -11,7 +11,7 @@ const ACTIONS = Number(process.env.ACTIONS ?? 200);
 const INPUTS = ["0", "1", "2,5", "7.25", "900", "-1", "x", "", "1e9", "pause:A:1:3,crash:B:2", "{}", "💥"];
 const KEYS = ["Space", "ArrowLeft", "ArrowRight", "ArrowUp", "Home", "End", "PageUp", "Tab", "Enter", "Escape"];
 const UNDO = ["Control+z", "Control+z", "Control+Shift+z"];
-const WIDTHS = [320, 390, 768, 1280, 1920];
+const WIDTHS = [320, 390, 768, 1366, 1920];
 
 type Random = (bound: number) => number;
 

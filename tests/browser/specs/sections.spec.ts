@@ -134,7 +134,7 @@ for (const colorScheme of ["light", "dark"] as const) {
 
 test("no horizontal overflow at any width with the search open", { tag: "@layout" }, async ({ page }) => {
   test.slow();
-  for (const width of [320, 768, 1280, 1920]) {
+  for (const width of [320, 768, 1366, 1920]) {
     await page.setViewportSize({ width, height: 800 });
     await open(page, "ask=search&service=redlock");
     await expect(faults(page).getByRole("button", { name: "Add a fault" })).toBeVisible();
@@ -157,7 +157,7 @@ test("every page has the same header and footer on a small phone", { tag: "@layo
   ]) {
     await page.goto(name);
     const links = page.getByRole("banner").locator("a");
-    await expect(links).toHaveText(["Simulator", "Learn", "Exercises", "Check my lock", "Embed"]);
+    await expect(links).toHaveText(["Lock simulator", "Learn", "Exercises", "Check", "Embed"], { useInnerText: true });
     await expect(page.getByRole("contentinfo").getByRole("link")).toHaveText([
       "Errors and symptoms",
       "Tested against real servers",

@@ -5,17 +5,18 @@ import { seededRandom } from "../seeded-random";
 import {
   axeViolations,
   blockRequests,
+  COMMON_WINDOWS,
   caption,
   collectErrors,
   diagram,
+  expectStageToFit,
   expectToFit,
-  HAS_PINNED_FONTS,
   open,
   pixels,
-  SCREENS,
   scrollsHorizontally,
   toolsButton,
   useTool,
+  WINDOWS,
 } from "../simulator";
 
 const controls = (page: Page) => ({
@@ -33,50 +34,44 @@ const isOnTop = (part: Locator) =>
     return element.contains(document.elementFromPoint(x + width / 2, y + height / 2));
   });
 
-for (const size of SCREENS) {
-  test(`the four experiments work in order through the controls, the first three within the first screen at ${size.width} px`, {
-    tag: ["@layout", "@smoke"],
+for (const size of COMMON_WINDOWS) {
+  test(`the four experiments work in order through the controls, which stay in view at ${size.width} px`, {
+    tag: "@smoke",
   }, async ({ page }) => {
     await page.setViewportSize(size);
     await open(page);
     const { service, scenario, fencing, lease, pause } = controls(page);
-    const result = [diagram(page), caption(page)];
-    const top = (await diagram(page).boundingBox())!.y;
     async function expectScreen(verdict: string) {
       await expect(caption(page)).toHaveText(verdict);
-      for (const part of [service, scenario, fencing, lease, pause, ...result]) await expectToFit(part);
-      if (HAS_PINNED_FONTS) expect((await diagram(page).boundingBox())!.y).toBe(top);
+      for (const part of [service, scenario, fencing, lease, pause]) await expectToFit(part);
+      await expectStageToFit(page);
     }
-    await expectScreen("B’s write is lost.");
     await fencing.click();
     await expectScreen("B’s write is safe.");
     await pause.click();
     await page.keyboard.type("3");
     await expectScreen("Nothing is lost.");
     await expect(page.getByRole("slider", { name: "Lease duration" })).toBeVisible();
+    await service.focus();
     await service.selectOption("redlock");
     await expectScreen("Nothing is lost.");
     await expect(fencing).toBeDisabled();
     await expect(fencing).not.toBeChecked();
     await expect(fencing).toHaveAccessibleDescription(/Redlock has no fencing token/);
+    await scenario.focus();
     await scenario.selectOption("clock-jump");
     await expect(caption(page)).toHaveText("A’s write is lost.");
     for (const part of [service, scenario, fencing, lease]) await expectToFit(part);
-    if (HAS_PINNED_FONTS) expect(await page.evaluate(() => scrollY)).toBe(0);
+    await expectStageToFit(page);
   });
 
-  test(`each tab has its steps directly below the headline, which is within the first screen for the first three, at ${size.width} px`, {
-    tag: "@layout",
-  }, async ({ page }) => {
+  test(`each tab brings its run into view at ${size.width} px`, { tag: "@layout" }, async ({ page }) => {
     await page.setViewportSize(size);
     await open(page);
-    for (const [index, tab] of (await page.locator(".experiments a").all()).entries()) {
+    for (const tab of await page.locator(".experiments:visible a").all()) {
       await tab.click();
       await expect(tab).toHaveAttribute("aria-current", "true");
-      const [headline, steps] = [caption(page), page.locator(".reason ol")];
-      if (index < 3) for (const part of [diagram(page), headline]) await expectToFit(part);
-      const [above, below] = [(await headline.boundingBox())!, (await steps.boundingBox())!];
-      expect(below.y - above.y - above.height).toBeLessThan(32);
+      await expectStageToFit(page);
     }
   });
 
@@ -150,12 +145,6 @@ for (const size of SCREENS) {
   });
 }
 
-test("the title and all steps of the first experiment fit into 1280 x 800", { tag: "@layout" }, async ({ page }) => {
-  await page.setViewportSize({ width: 1280, height: 800 });
-  await open(page);
-  for (const part of ["h1", ".intro", ".reason"]) await expectToFit(page.locator(part));
-});
-
 test("a tool that is on without a panel says so, and can be switched off there", async ({ page }) => {
   await page.setViewportSize({ width: 320, height: 640 });
   await open(page);
@@ -198,7 +187,7 @@ test("each of the four links, and Back, draws what its URL draws", async ({ page
   ]) {
     await page.getByRole("link", { name }).click();
     await expect(caption(page)).toHaveText(verdict);
-    await expect(page.locator(".experiments [aria-current]")).toHaveText(name);
+    await expect(page.locator(".experiments:visible [aria-current]")).toHaveText(name);
     await expectPictureOfUrl();
   }
   await controls(page).pause.fill("12");
@@ -272,11 +261,11 @@ test("a panel is beside the diagram on a laptop, and a phone pins at most half o
   const [left, right] = [(await diagram(page).boundingBox())!, (await panel.boundingBox())!];
   expect(right.x).toBeGreaterThan(left.x + left.width);
   expect(right.height).toBeGreaterThan(500);
-  await page.setViewportSize(SCREENS[0]);
+  await page.setViewportSize(WINDOWS.phone);
   await panel.getByRole("textbox").last().focus();
   await expect
-    .poll(() => page.locator(".player").evaluate((player) => Math.floor(player.getBoundingClientRect().bottom)))
-    .toBeLessThanOrEqual(SCREENS[0].height / 2);
+    .poll(() => page.locator(".views").evaluate((views) => Math.floor(views.getBoundingClientRect().bottom)))
+    .toBeLessThanOrEqual(WINDOWS.phone.height / 2);
 });
 
 test("leaving the client view continues at the pause instead of replaying the run", async ({ page }) => {
@@ -305,8 +294,8 @@ test("a safe run and a failing run look identical in the client view", async ({ 
   await expect(page.getByRole("button", { name: "Client view: switch off" })).toBeHidden();
 });
 
-test("a panel never covers the verdict or Play, however far it is scrolled", { tag: "@layout" }, async ({ page }) => {
-  for (const size of SCREENS) {
+test("a panel never covers the result, however far it is scrolled", { tag: "@layout" }, async ({ page }) => {
+  for (const size of COMMON_WINDOWS) {
     await page.setViewportSize(size);
     for (const name of ["Compare", "Faults", "Options"]) {
       await open(page, "pause=9");
@@ -314,11 +303,9 @@ test("a panel never covers the verdict or Play, however far it is scrolled", { t
       await expect(page.getByRole("region", { name }).getByRole("combobox").first()).toBeVisible();
       const last = page.getByRole("region", { name }).locator(":is(select, input, button):enabled:visible").last();
       await last.focus();
-      // Two runs fill the pinned half of a phone, and each has its headline in the diagram.
+      // A phone has room to pin only the diagram.
       const verdict =
-        name === "Compare" && size === SCREENS[0]
-          ? [page.locator(".comparison")]
-          : [caption(page), page.locator("[data-id=play]")];
+        size === WINDOWS.phone ? [page.locator(".views")] : [caption(page), page.locator("[data-id=play]")];
       for (const part of [...verdict, last]) {
         expect(await isOnTop(part), `${name} at ${size.width} px`).toBe(true);
       }
@@ -327,7 +314,7 @@ test("a panel never covers the verdict or Play, however far it is scrolled", { t
 });
 
 test("each panel is visible together with the diagram on a phone", { tag: "@layout" }, async ({ page }) => {
-  await page.setViewportSize({ width: 390, height: 844 });
+  await page.setViewportSize(WINDOWS.phone);
   for (const name of ["Compare", "Faults", "Options"]) {
     await open(page);
     await useTool(page, name);
@@ -340,7 +327,7 @@ test("each panel is visible together with the diagram on a phone", { tag: "@layo
 });
 
 test("the diagram stays in view at the last step", { tag: "@layout" }, async ({ page }) => {
-  for (const size of SCREENS) {
+  for (const size of COMMON_WINDOWS) {
     await page.setViewportSize(size);
     await open(page);
     const last = page.locator(".log button").last();
@@ -409,24 +396,22 @@ test("a slide's caption stays in view below the tallest diagram", { tag: "@layou
   await expect(caption(page)).toBeInViewport({ ratio: 1 });
 });
 
-test("on a 640 x 360 slide, the verdict is below the diagram and both are in view", { tag: "@layout" }, async ({
+test("on a 640 x 360 slide, the verdict is beside the diagram and both are in view", { tag: "@layout" }, async ({
   page,
 }) => {
   await page.setViewportSize({ width: 640, height: 360 });
   await open(page, "present=on");
   await page.getByRole("button", { name: "Skip to the end" }).click();
   const [stage, strip] = await Promise.all([".diagram", ".strip"].map((it) => page.locator(it).boundingBox()));
-  expect(strip!.y).toBeGreaterThanOrEqual(stage!.y + stage!.height);
+  expect(strip!.x).toBeGreaterThanOrEqual(stage!.x + stage!.width);
   for (const part of [diagram(page), caption(page)]) await expect(part).toBeInViewport({ ratio: 0.99 });
 });
 
-test("in a short window, each button scrolls its result into view", { tag: "@layout" }, async ({ page }) => {
-  await page.setViewportSize({ width: 640, height: 360 });
+test("in a low window, Quiz brings its question into view", { tag: "@layout" }, async ({ page }) => {
+  await page.setViewportSize(WINDOWS.landscape);
   await open(page);
-  await page.getByRole("button", { name: "Play", exact: true }).first().press("Enter");
-  await expect(diagram(page)).toBeInViewport({ ratio: 0.95 });
   await useTool(page, "Quiz");
-  await expect(caption(page)).toBeInViewport();
+  await expectStageToFit(page);
 });
 
 test("the arrow keys reach every workload without closing the Tools menu", async ({ page }) => {

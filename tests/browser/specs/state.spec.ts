@@ -3,19 +3,20 @@ import { cardDefects } from "../cards.mjs";
 import {
   axeViolations,
   blockRequests,
+  COMMON_WINDOWS,
   caption,
   diagram,
   open,
-  SCREENS,
   scrollsHorizontally,
   stepLog,
   useTool,
+  WINDOWS,
 } from "../simulator";
 
 const CHUNK = "**/split_cards.wasm";
 
 const cards = (page: Page) => page.locator(".cards");
-const toggle = (page: Page) => page.getByRole("button", { name: /^(Show|Hide) the state$/ });
+const toggle = (page: Page) => page.getByRole("button", { name: /^((Show|Hide) the state|State)$/ });
 const meter = (page: Page) => page.locator(".meter p").first();
 const file = (page: Page) => page.locator(".storage-card li");
 const play = (page: Page) => page.locator(".play");
@@ -100,7 +101,7 @@ test("jobs, leaders and four clients have no state view", async ({ page }) => {
 });
 
 test("playback keeps the timeline on a phone until the cards have loaded", async ({ page }) => {
-  await page.setViewportSize(SCREENS[0]);
+  await page.setViewportSize(WINDOWS.phone);
   const unblock = await blockRequests(page, CHUNK);
   await open(page);
   await play(page).click();
@@ -146,7 +147,7 @@ test("a screen reader can read the cards, but hears only the caption", async ({ 
 
 for (const theme of ["light", "dark"])
   test(`axe finds nothing in the cards in the ${theme} theme`, async ({ page }) => {
-    await page.setViewportSize(SCREENS[theme === "light" ? 1 : 0]);
+    await page.setViewportSize(COMMON_WINDOWS[theme === "light" ? 1 : 0]);
     for (const query of ["clients=3&storage=fencing&t=6.5", "service=redlock&scenario=clock-jump"]) {
       await openWithCards(page, `${query}&theme=${theme}`);
       expect(await axeViolations(page, ".run")).toEqual([]);
@@ -162,19 +163,19 @@ const AWKWARD_RUNS = [
 ];
 
 // The second size is a laptop at 200 % zoom.
-for (const size of [{ width: 320, height: 640 }, { width: 640, height: 360 }, SCREENS[1]])
+for (const size of [{ width: 320, height: 640 }, { width: 640, height: 360 }, WINDOWS.laptop])
   test(`at ${size.width} px, no text is clipped, and neither a card nor the caption moves @layout`, async ({
     page,
   }) => {
     await page.setViewportSize(size);
-    const captionTop = () => caption(page).evaluate((text) => text.getBoundingClientRect().top + scrollY);
+    const stageEnd = () => page.locator("#stage-end").evaluate((end) => end.getBoundingClientRect().top + scrollY);
     for (const query of AWKWARD_RUNS) {
       await open(page, query);
-      const before = await captionTop();
+      const before = await stageEnd();
       await toggle(page).click();
       await expect(cards(page)).toBeVisible();
       await expect(diagram(page)).toBeVisible({ visible: size.width >= 1000 });
-      await expect.poll(captionTop, query).toBeCloseTo(before, 0);
+      await expect.poll(stageEnd, query).toBeCloseTo(before, 0);
       expect(await page.evaluate(cardDefects), query).toEqual([]);
       expect(await scrollsHorizontally(page)).toBe(false);
     }

@@ -8,7 +8,7 @@ const LARAVEL = "library=laravel&scenario=crash";
 const SIMULATING = "Simulating this run …";
 
 const next = (page: Page) => page.locator("#simulator [data-id=next]");
-const alternative = (page: Page) => page.locator("#simulator [data-id=alternative]");
+const alternative = (page: Page) => page.locator(".dock [data-id=alternative]");
 
 /** Returns the diagram's pixels and the text below the diagram. */
 const snapshot = (page: Page) =>
@@ -38,7 +38,6 @@ for (const query of [
     const unblock = await blockRequests(page, "**/split_*.wasm");
     await page.goto(`./?${query}`);
     await expect(page.locator(".previewed canvas")).toBeVisible();
-    await expect(page.locator("#simulator .sentence select")).toHaveCount(0);
     const before = await snapshot(page);
     unblock();
     await expect(diagram(page)).toBeVisible();

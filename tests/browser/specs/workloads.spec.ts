@@ -1,9 +1,9 @@
 // The scheduled job and leader workloads: their scenarios, remedies, options and quizzes.
 
 import { expect, type Page, test } from "@playwright/test";
-import { axeViolations, caption, collectErrors, open, scrollsHorizontally, toolsButton } from "../simulator";
+import { axeViolations, caption, collectErrors, open, scrollsHorizontally, toolsButton, WINDOWS } from "../simulator";
 
-test.use({ contextOptions: { reducedMotion: "reduce" }, viewport: { width: 390, height: 844 } });
+test.use({ contextOptions: { reducedMotion: "reduce" }, viewport: WINDOWS.phone });
 
 const scenarios = (page: Page) => page.locator("#simulator").getByLabel("Scenario", { exact: true });
 
@@ -116,7 +116,7 @@ test("the headline has a color for each tone, and none in a question or the clie
   ] as const) {
     await open(page, query);
     await expect.poll(() => strip.getAttribute("data-tone")).toBe(tone);
-    await expect(strip.getByText("This assumes")).toHaveCount(tone === "failure" ? 1 : 0);
+    await expect(page.locator(".reason").getByText("This assumes")).toHaveCount(tone === "failure" ? 1 : 0);
     colors.add(await caption(page).evaluate((element) => getComputedStyle(element).color));
   }
   expect(colors.size).toBe(4);

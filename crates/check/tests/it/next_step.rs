@@ -44,6 +44,7 @@ fn first_page_leads_through_fencing_the_retry_and_redlock_to_the_lesson() {
 }
 
 #[test]
+#[ignore = "slow: run by `cargo xtask test --only slow`"]
 fn each_run_of_the_menus_leads_to_the_lesson_without_repeating_a_run() {
     for run in menu_columns().into_iter().flat_map(|column| column.runs) {
         path_to_lesson(run);

@@ -8,7 +8,7 @@ use locksim_test_support::{run, run_query, seconds};
 pub fn remedy(query: &str) -> Option<Params> {
     match next_step(&Run::of(&run_query(query).resolved)) {
         NextStep::Remedy(_, _, run) => Some(*run.params()),
-        NextStep::NewRun(..) | NextStep::ExtendFault => None,
+        NextStep::NewRun(..) | NextStep::ExtendFault | NextStep::Lesson => None,
     }
 }
 

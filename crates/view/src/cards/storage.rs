@@ -13,7 +13,7 @@ use super::{Phrase, Sheet};
 pub struct StorageCard {
     /// The highest token or the version, if storage remembers one.
     pub memory: Option<Phrase>,
-    /// Which writes storage rejects, or why it has rejected one. It has two lines.
+    /// Which writes storage rejects, or why it has rejected one. It wraps to at most four lines.
     pub rule: Phrase,
     /// The file.
     pub file: Sheet,

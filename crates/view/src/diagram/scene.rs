@@ -270,6 +270,12 @@ impl Scene {
         }
     }
 
+    fn draw_options(&self, width: f64) -> DrawOptions<'static> {
+        let layout = self.layout(width);
+        let raises_axis = layout == Layout::Phone && self.placement != Placement::Embedded;
+        DrawOptions { raises_axis, ..DrawOptions::new(width, layout) }
+    }
+
     /// Returns the time axis to use when no handle is being dragged.
     pub fn axis(&self, width: f64) -> TimeAxis {
         self.shared_axis(None, width)
@@ -324,7 +330,7 @@ impl Scene {
             handles: options.handles,
             drag: options.drag.map(|drag| (drag.handle, drag.duration)),
             loss_intervals: &losses,
-            ..DrawOptions::new(options.width, self.layout(options.width))
+            ..self.draw_options(options.width)
         };
         draw(&self.run, &draw_options)
     }
@@ -355,7 +361,7 @@ impl Scene {
 
     /// Draws the diagram for a question, omitting anything that reveals the answer.
     pub fn quiz_diagram(&self, question: &Question, width: f64, axis: &TimeAxis) -> Diagram {
-        let defaults = DrawOptions::new(width, self.layout(width));
+        let defaults = self.draw_options(width);
         let playhead = Some(&question.playhead);
         draw(&question.redacted_run, &DrawOptions { axis: Some(axis), playhead, ..defaults })
     }

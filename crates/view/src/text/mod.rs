@@ -20,6 +20,7 @@ mod phrases;
 mod precision;
 pub mod quiz;
 pub mod search;
+pub mod sentence;
 mod services;
 pub mod settings;
 mod status;
@@ -51,8 +52,8 @@ pub use status::status_at;
 pub use summary::{
     SWITCH_STATES, describe_non_defaults, describe_non_defaults_beside_code,
     describe_options_except, describe_storage_check, duration_preposition, duration_suffix,
-    fencing_note, premise, run_summary, scenario_clause, scenario_option_label, scenario_suffix,
-    short_scenario_suffix, workload_clause, workload_note,
+    fencing_note, premise, run_summary, scenario_clause, scenario_option_label,
+    short_scenario_suffix, workload_note,
 };
 pub(crate) use summary::{full_sentence, run_title, short_sentence};
 pub use verdict::{Verdict, VerdictStep, client_view_verdict, loss_threshold_verdict, verdict};

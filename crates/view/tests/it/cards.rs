@@ -79,9 +79,16 @@ fn overflowing(cards: &Cards) -> Vec<String> {
             text_width(&line.trim().replace(['“', '”'], "x"), 12, *emphasis != Emphasis::Quiet)
                 <= room
         };
-        let wraps = |(at, _)| fits(&text[..at]) && fits(&text[at..]);
-        let separator = if text.contains('\n') { '\n' } else { ' ' };
-        if !(fits(text) || lines == 2 && text.match_indices(separator).any(wraps)) {
+        let mut wrapped: Vec<String> = Vec::new();
+        for word in text.split_inclusive([' ', '\n']) {
+            match wrapped.last_mut() {
+                Some(line) if !line.ends_with('\n') && fits(&format!("{line}{word}")) => {
+                    *line += word
+                }
+                Some(_) | None => wrapped.push(word.into()),
+            }
+        }
+        if wrapped.len() > lines || !wrapped.iter().all(|line| fits(line)) {
             found.push(format!("{text} in {room} px"));
         }
     };
@@ -105,8 +112,8 @@ fn overflowing(cards: &Cards) -> Vec<String> {
             check(&quiet(&copy.stamp), column - 19.0 - title, 1);
         }
     }
-    check(&storage.rule, 153.0, 2);
-    storage.memory.iter().for_each(|memory| check(memory, 153.0, 1));
+    check(&storage.rule, 73.0, 4);
+    storage.memory.iter().for_each(|memory| check(memory, 73.0, 3));
     found
 }
 

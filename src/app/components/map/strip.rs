@@ -10,7 +10,7 @@ use locksim_view::text::map::{describe_point, describe_strip, site_name};
 use web_sys::{KeyboardEvent, PointerEvent};
 
 use crate::app::browser;
-use crate::app::context::{use_navigator, use_playback, use_url};
+use crate::app::context::{use_navigator, use_playback, use_scroller, use_url};
 use crate::app::state::url::Change;
 
 /// How far a pointer may move between press and release for that to be a click, in pixels.
@@ -109,6 +109,7 @@ pub fn StripSlider(
     let on_up = move |event: PointerEvent| {
         gesture.set_value(gesture.get_value().released(event.client_x()));
     };
+    let scroller = use_scroller();
     // A tap's click can arrive frames after its release, and goes to whatever is under the finger
     // by then. So the page must not scroll before the click.
     let on_click = move |_| {
@@ -117,7 +118,7 @@ pub fn StripSlider(
             && url.place() != Placement::Lesson
         {
             playback.play(Story::first_fault_ms);
-            playback.reveal();
+            scroller.reveal();
         }
         gesture.set_value(Gesture::Idle);
     };
@@ -129,7 +130,7 @@ pub fn StripSlider(
         if key == "Enter" || key == " " {
             if marker.get().is_some() || select(&|it| it.stop_at(it.position(value()))) {
                 playback.play(|_| 0.0);
-                playback.reveal();
+                scroller.reveal();
             }
         } else if !select(&|it| it.stop_after_key(&key, value())) {
             return;
@@ -139,7 +140,7 @@ pub fn StripSlider(
     };
 
     let width = RwSignal::new(0.0);
-    browser::track_width(element, width);
+    browser::track_size(element, move |strip| width.set(strip.client_width().max(1).into()));
     let text =
         move |describe: &dyn Fn(&StripLayout) -> String| layout.read().as_ref().map(describe);
     let axis_end = move || map.get().map(|map| map.axis_end).unwrap_or_default();

@@ -17,7 +17,7 @@ const PRINT_WIDTH: f64 = 718.0;
 #[component]
 pub fn Canvas(
     /// The scale factor from layout pixels to CSS pixels.
-    zoom: Signal<f64>,
+    zoom: Memo<f64>,
 ) -> impl IntoView {
     let (url, run) = (use_url(), use_run());
     let (quiz, timeline, mode) = (use_quiz(), use_timeline(), use_mode());

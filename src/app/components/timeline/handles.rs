@@ -1,15 +1,16 @@
 //! The draggable handles for the lease and pause durations.
 
 use leptos::prelude::*;
-use locksim_view::diagram::{HandleKind, HandlePosition, value_after_key_press};
+use locksim_view::diagram::{HandleKind, HandlePosition, Lane, value_after_key_press};
 
+use super::over_lane;
 use crate::app::browser;
 use crate::app::context::{use_drag, use_resizer, use_timeline, use_url};
 use crate::app::controllers::resizer::{duration_of, slider_range};
 
 /// An invisible slider on top of a handle in the diagram, for pointer and keyboard input.
 #[component]
-pub fn Handle(stage: NodeRef<leptos::html::Div>, kind: HandleKind) -> impl IntoView {
+pub fn Handle(kind: HandleKind) -> impl IntoView {
     let (url, drag) = (use_url(), use_drag());
     let (timeline, resizer) = (use_timeline(), use_resizer());
     let label = match kind {
@@ -21,18 +22,14 @@ pub fn Handle(stage: NodeRef<leptos::html::Div>, kind: HandleKind) -> impl IntoV
     let position = move || {
         timeline.frame().diagram.handle_positions.iter().copied().find(|it| it.handle.kind == kind)
     };
-    let style = move || match position() {
-        Some(HandlePosition { x, top, height, .. }) => {
-            format!("left: {}px; top: {}px; height: {}px", x as i32, top as i32, height as i32 + 12)
-        }
-        None => String::new(),
+    let style = move || {
+        let HandlePosition { x, top, height, .. } = position()?;
+        Some(over_lane(x, Lane { top: top - 6.0, height: height + 12.0 }))
     };
     // The pointer's x position in the diagram, and its offset from the handle when it was grabbed.
     let (pointer, offset) = (StoredValue::new(0.0), StoredValue::new(0.0));
-    let track_pointer = move |event: &web_sys::PointerEvent| {
-        let left = stage.get_untracked().map_or(0.0, |it| it.get_bounding_client_rect().left());
-        pointer.set_value(f64::from(event.client_x()) - left);
-    };
+    let track_pointer =
+        move |event: &web_sys::PointerEvent| pointer.set_value(browser::timeline_x(event));
     let handle_x = move || Some(pointer.try_get_value()? - offset.try_get_value()?);
     let is_dragged = move || drag.handle_untracked().is_some_and(|it| it.handle.kind == kind);
     let on_down = move |event: web_sys::PointerEvent| {

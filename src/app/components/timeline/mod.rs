@@ -8,15 +8,11 @@ use canvas::Canvas;
 use handles::Handle;
 use leptos::either::Either;
 use leptos::prelude::*;
-use locksim_view::diagram::{HandleKind, KeyframeKind, Layout};
+use locksim_view::diagram::{HandleKind, KeyframeKind, Lane};
 use scrubber::Scrubber;
 
 use crate::app::browser;
 use crate::app::context::{use_mode, use_run, use_timeline};
-
-/// The layout width of a slide in pixels, before it is scaled to the screen. Beside the cards it is
-/// less, so that the labels stay large.
-const SLIDE_WIDTH: f64 = 760.0;
 
 /// The widths at which the main page's timeline is prerendered, in pixels, each with its CSS class.
 #[cfg(feature = "ssr")]
@@ -34,21 +30,14 @@ const INLINE_WIDTHS: &[(f64, &str)] = &[(480.0, "sidebar")];
 #[component]
 pub fn Timeline() -> impl IntoView {
     let (run, timeline, mode) = (use_run(), use_timeline(), use_mode());
-    let stage = NodeRef::<leptos::html::Div>::new();
-    let available = RwSignal::new(untrack(|| timeline.width()));
-    browser::track_width(stage, available);
-    // Other changes of the mode must not repaint the canvas.
-    let slide_width = Memo::new(move |_| {
-        let width = if mode.get().shows_cards() { Layout::WIDE_MIN_WIDTH } else { SLIDE_WIDTH };
-        mode.get().is_presenting().then_some(width)
+    let (container, scale) = (NodeRef::new(), RwSignal::new(1.0));
+    browser::track_size(container, move |container| {
+        if let Some(width) = browser::layout_width(container) {
+            timeline.set_width(width);
+            scale.set(browser::diagram_scale(container));
+        }
     });
-    Effect::new(move || {
-        let width = slide_width.get().map_or(available.get(), |slide| available.get().min(slide));
-        timeline.set_width(width);
-    });
-    let zoom = Signal::derive(move || {
-        slide_width.get().map_or(1.0, |slide| (available.get() / slide).max(1.0))
-    });
+    let zoom = Memo::new(move |_| scale.get());
     let can_scrub = Memo::new(move |_| {
         let mode = mode.get();
         mode.is_in_playback() && !mode.is_asking() && !mode.is_live() && !mode.is_presenting()
@@ -63,16 +52,27 @@ pub fn Timeline() -> impl IntoView {
         _ => "diagram",
     };
     view! {
-        <div class=class aria-busy=move || (run.is_pending() && !timeline.is_live()).then_some("true") node_ref=stage>
+        <div class=class aria-busy=move || (run.is_pending() && !timeline.is_live()).then_some("true") node_ref=container>
             {if cfg!(not(feature = "ssr")) {
                 Either::Left(view! { <Canvas zoom /> })
             } else {
                 Either::Right(prerendered())
             }}
-            {HandleKind::ALL.map(|kind| view! { <Handle stage kind /> })}
+            {HandleKind::ALL.map(|kind| view! { <Handle kind /> })}
             {move || can_scrub.get().then(Scrubber)}
         </div>
     }
+}
+
+/// Returns the CSS for a length of the diagram's layout, for an element that lies over the diagram.
+pub fn scaled(pixels: f64) -> String {
+    // Formatting a float would add to the download.
+    format!("calc({}em / 16)", pixels as i32)
+}
+
+/// Returns the CSS that puts an element over a lane, at `x`.
+pub fn over_lane(x: f64, Lane { top, height }: Lane) -> String {
+    format!("left: {}; top: {}; height: {}", scaled(x), scaled(top), scaled(height))
 }
 
 /// Renders the timeline as SVG at several widths. CSS displays the version that fits the screen.
@@ -97,7 +97,7 @@ fn prerendered() -> impl IntoView {
         };
         // A fixed height prevents a layout shift when the canvas replaces the SVG.
         let height =
-            (url.place() != Placement::Sidebar).then(|| format!("height: {}px", diagram.height));
+            (url.place() != Placement::Sidebar).then(|| format!("--height: {}", diagram.height));
         let diagram = svg(&diagram, &label);
         view! { <div class=format!("prerendered {class}") style=height inner_html=diagram></div> }
     };

@@ -3,6 +3,7 @@
 use leptos::prelude::*;
 use locksim_view::text::format_instant;
 
+use super::scaled;
 use crate::app::context::{use_playback, use_timeline};
 
 /// An invisible slider on the time axis, whose values are pixels. It is no tab stop, because the
@@ -12,6 +13,14 @@ pub fn Scrubber() -> impl IntoView {
     let (timeline, playback) = (use_timeline(), use_playback());
     let seek = move |x: f64| playback.seek(timeline.axis_untracked().time(x).into());
     let position = move || timeline.now().map_or(0.0, |now| timeline.frame().diagram.axis.x(now));
+    let origin = move || {
+        let diagram = &timeline.frame().diagram;
+        format!(
+            "--left: {}; --bottom: {}",
+            scaled(diagram.axis_left),
+            scaled(diagram.lanes.below_axis())
+        )
+    };
     view! {
         <input
             type="range"
@@ -19,7 +28,7 @@ pub fn Scrubber() -> impl IntoView {
             aria-label="Playback position"
             aria-valuetext=move || timeline.now().map(format_instant)
             tabindex="-1"
-            style=move || format!("--left: {}px", timeline.frame().diagram.axis_left as i32)
+            style=origin
             max=move || (timeline.frame().diagram.axis.width() as i32).to_string()
             prop:value=move || (position() as i32).to_string()
             on:input:target=move |event| seek(event.target().value_as_number())

@@ -315,8 +315,9 @@ impl Lanes {
                 ..stack.push_storage(&other.run, Some(&other.verdict), sizes, options)
             }
         });
-        let axis_y = stack.y + sizes.flag;
-        let height = axis_y + sizes.axis;
+        let content_end = compared.unwrap_or(storage).headline.bottom();
+        let axis_y = if options.raises_axis { content_end } else { stack.y } + sizes.flag;
+        let height = stack.y + sizes.flag + sizes.axis;
         Lanes {
             sizes,
             lock,
@@ -353,6 +354,11 @@ impl Lanes {
     /// Returns the bottom edge of the last storage lane.
     pub fn bottom(&self) -> f64 {
         self.compared.unwrap_or(self.storage).data.bottom()
+    }
+
+    /// Returns the empty space below the labels of the time axis, in pixels.
+    pub fn below_axis(&self) -> f64 {
+        self.height - self.axis_y - self.sizes.axis
     }
 
     /// Returns all lanes, rows and bands.

@@ -51,6 +51,9 @@ pub struct DrawOptions<'a> {
     pub width: f64,
     /// The layout.
     pub layout: Layout,
+    /// Whether the time axis moves up into the room that is kept for the row of tokens. The diagram
+    /// has the same height either way.
+    pub raises_axis: bool,
     /// The comparison run, if any.
     pub compared: Option<&'a ComparedRun>,
     /// The verdict whose title stands below the storage lane, to tell two compared runs apart.
@@ -89,6 +92,7 @@ impl DrawOptions<'_> {
         DrawOptions {
             width,
             layout,
+            raises_axis: false,
             compared: None,
             headline: None,
             steps: &[],

@@ -85,6 +85,7 @@ fn is_same_mechanism(first: &StepKind, second: &StepKind) -> bool {
 fn services_that_end_differently_have_different_mechanisms() {
     let mut pairs = 0;
     for Column { name, runs } in menu_columns() {
+        let runs: Vec<Run> = runs.iter().map(Run::of).collect();
         let explanations: Vec<_> = runs.iter().map(explain).collect();
         for (index, first) in explanations.iter().enumerate() {
             let differs = |other: &&locksim_analysis::explanation::Explanation| {

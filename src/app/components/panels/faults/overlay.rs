@@ -13,6 +13,7 @@ use locksim_view::text::format_duration;
 
 use super::Editor;
 use crate::app::browser;
+use crate::app::components::timeline::{over_lane, scaled};
 use crate::app::context::{use_drag, use_mode, use_panels, use_timeline, use_url};
 use crate::app::state::drag::DragState;
 use crate::app::state::panels::Panel;
@@ -38,10 +39,10 @@ pub fn Overlay(editor: Editor, count: Memo<usize>) -> impl IntoView {
         let clients = clients.into_iter().map(Node::Client);
         clients.chain([Node::Server(ServerId::FIRST)]).collect::<Vec<Node>>()
     });
-    let stage = browser::timeline_container()?;
+    let container = browser::timeline_container()?;
     let can_move = editor.controls == FaultControls::All;
     Some(view! {
-        <Portal mount=stage>
+        <Portal mount=container>
             <div hidden=move || !is_shown.get()>
                 <For each=move || lanes.get() key=|&node| node let:node>
                     <LaneTarget editor node hint />
@@ -51,7 +52,7 @@ pub fn Overlay(editor: Editor, count: Memo<usize>) -> impl IntoView {
                     <FaultEdge editor index is_end=true />
                 </For>
                 {move || hint.get().map(|(x, y, text)| {
-                    view! { <div class="tooltip" style=format!("left: {x}px; top: {y}px")>{text}</div> }
+                    view! { <div class="tooltip" style=format!("left: {}; top: {}", scaled(x), scaled(y))><small>{text}</small></div> }
                 })}
             </div>
         </Portal>
@@ -77,12 +78,6 @@ fn fault_lane(timeline: TimelineState, editor: Editor, index: usize) -> Option<L
         .lanes
         .of_fault(&fault)
         .or_else(|| lane(timeline, editor.fields(index)?.target))
-}
-
-/// Returns the pointer's distance from the left edge of the diagram, in pixels.
-fn pointer_x(event: &web_sys::MouseEvent) -> f64 {
-    f64::from(event.client_x())
-        - browser::timeline_container().map_or(0.0, |stage| stage.get_bounding_client_rect().left())
 }
 
 /// Returns the time at an x position, rounded to [`STEP`].
@@ -125,7 +120,7 @@ impl FaultDrag {
         browser::capture_pointer(event);
         self.url.end_adjustment();
         self.state.set_fault_axis(Some(self.timeline.axis_untracked().as_ref().clone()));
-        self.pointer.set_value(Some(pointer_x(event)));
+        self.pointer.set_value(Some(browser::timeline_x(event)));
     }
 
     /// Calls `apply` with the time under the pointer.
@@ -133,8 +128,8 @@ impl FaultDrag {
         if self.pointer.get_value().is_none() {
             return;
         }
-        self.pointer.set_value(Some(pointer_x(event)));
-        apply(time_at(self.timeline, pointer_x(event)));
+        self.pointer.set_value(Some(browser::timeline_x(event)));
+        apply(time_at(self.timeline, browser::timeline_x(event)));
         if !self.is_growing.get_value() {
             self.grow(apply);
         }
@@ -179,12 +174,11 @@ fn LaneTarget(
     let style = move || {
         let (frame, lane) = (timeline.frame(), lane(timeline, node));
         let (left, width) = (frame.diagram.axis_left, frame.diagram.axis.width());
-        let Lane { top, height } = lane.unwrap_or(Lane { top: 0.0, height: 0.0 });
-        format!("left: {left}px; width: {width}px; top: {top}px; height: {height}px")
+        Some(format!("{}; width: {}", over_lane(left, lane?), scaled(width)))
     };
     let added = move |at| times.with_untracked(|times| fault_for_click(times, node, at));
     let on_move = move |event: web_sys::PointerEvent| {
-        let x = pointer_x(&event);
+        let x = browser::timeline_x(&event);
         let at = time_at(timeline, x);
         let text = added(at)
             .map(|fault| times.with_untracked(|it| click_hint(&fault, at, it.run().setup())));
@@ -195,7 +189,7 @@ fn LaneTarget(
     };
     let on_click = move |event: web_sys::MouseEvent| {
         hint.set(None);
-        if let Some(fault) = added(time_at(timeline, pointer_x(&event))) {
+        if let Some(fault) = added(time_at(timeline, browser::timeline_x(&event))) {
             editor.add(fault);
         }
     };
@@ -220,15 +214,15 @@ fn FaultBody(editor: Editor, index: usize) -> impl IntoView {
         let (fault, frame) = (fault.get()?, timeline.frame());
         let (left, right) =
             (x_at(&frame.diagram, fault.start?), x_at(&frame.diagram, fault.end()?));
-        let (width, Lane { top, height }) = (right - left, fault_lane(timeline, editor, index)?);
-        Some(format!("left: {left}px; width: {width}px; top: {top}px; height: {height}px"))
+        let lane = fault_lane(timeline, editor, index)?;
+        Some(format!("{}; width: {}", over_lane(left, lane), scaled(right - left)))
     };
     // `offset` is the time from the start of the fault to the point where it was grabbed.
     let (gesture, offset) = (FaultDrag::new(), StoredValue::new(Duration::ZERO));
     let on_down = move |event: web_sys::PointerEvent| {
         let from = fault.get_untracked().and_then(|fault| fault.start).unwrap_or_default();
         gesture.begin(&event);
-        offset.set_value(time_at(timeline, pointer_x(&event)).since(from));
+        offset.set_value(time_at(timeline, browser::timeline_x(&event)).since(from));
     };
     let apply = move |at: Time| {
         let to = Time::ZERO + at.since(Time::ZERO + offset.get_value());
@@ -269,8 +263,7 @@ fn FaultEdge(editor: Editor, index: usize, is_end: bool) -> impl IntoView {
             true => x(at()?).max(x(fault.get()?.start?) + EDGE_WIDTH),
             false => x(at()?),
         };
-        let Lane { top, height } = fault_lane(timeline, editor, index)?;
-        Some(format!("left: {left}px; top: {top}px; height: {height}px"))
+        Some(over_lane(left, fault_lane(timeline, editor, index)?))
     };
     let label = move || {
         let Some(FaultFields { target, kind_index, .. }) = fault.get() else {

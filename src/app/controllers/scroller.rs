@@ -1,0 +1,98 @@
+//! Brings the stage into view when the reader starts something, and keeps it there while the result
+//! changes its height.
+
+use leptos::prelude::*;
+use locksim_view::diagram::Placement;
+
+use crate::app::browser;
+
+/// What stays where the reader has it, as far as the stage still fits the window.
+#[derive(Clone, Copy)]
+enum Anchor {
+    /// The controls above the figure.
+    Controls,
+    /// The buttons, whose bottom edge is this many pixels below the top of the window.
+    Buttons(f64),
+    /// The controls, even if the end of the stage then stays below the window.
+    Top,
+}
+
+#[derive(Clone, Copy)]
+struct Tracking {
+    anchor: Anchor,
+    /// The scroll position after the last adjustment, if any. Another one is the reader's doing.
+    scroll_y: Option<f64>,
+}
+
+/// The controller that scrolls to the stage.
+#[derive(Clone, Copy)]
+pub struct Scroller {
+    place: Placement,
+    tracking: StoredValue<Option<Tracking>>,
+}
+
+impl Scroller {
+    pub fn new(place: Placement) -> Scroller {
+        Scroller { place, tracking: StoredValue::new(None) }
+    }
+
+    /// Brings the stage into view, with its controls if they fit.
+    pub fn reveal(self) {
+        self.track(Anchor::Controls);
+    }
+
+    /// Brings the stage into view, and keeps its buttons under the pointer. A reader who has scrolled
+    /// past them, for example to the log, stays there.
+    pub fn reveal_above_buttons(self) {
+        if let Some(dock) = bounds(".dock").filter(|dock| dock.bottom() > 0.0) {
+            self.track(Anchor::Buttons(dock.bottom()));
+        }
+    }
+
+    /// Brings as much of the stage into view as fits below its controls. That suits the failure map,
+    /// which comes before the diagram.
+    pub fn reveal_top(self) {
+        self.track(Anchor::Top);
+    }
+
+    fn track(self, anchor: Anchor) {
+        // A figure must not scroll its host page.
+        if matches!(self.place, Placement::Page | Placement::Lesson) {
+            self.tracking.set_value(Some(Tracking { anchor, scroll_y: None }));
+            request_animation_frame(move || self.adjust());
+        }
+    }
+
+    /// Stops following the stage, because the reader does something else.
+    pub fn release(self) {
+        self.tracking.set_value(None);
+    }
+
+    /// Scrolls to the stage as it is now, unless the reader has left it.
+    pub fn adjust(self) {
+        let Some(Tracking { anchor, scroll_y }) = self.tracking.get_value() else { return };
+        let is_unmoved = scroll_y.is_none() || scroll_y == window().scroll_y().ok();
+        self.tracking.set_value(distance(anchor).filter(|_| is_unmoved).map(|distance| {
+            window().scroll_by_with_x_and_y(0.0, distance);
+            Tracking { anchor, scroll_y: window().scroll_y().ok() }
+        }));
+    }
+}
+
+/// Returns how far to scroll down. A stage that is too tall usually loses its top, because results
+/// are at the bottom of a figure.
+fn distance(anchor: Anchor) -> Option<f64> {
+    // The figure and the dock may be pinned, so their neighbors tell where they belong.
+    let (controls, end) = (bounds(".stage-controls")?, bounds("#stage-end")?.top());
+    let overflow = end - window().inner_height().ok()?.as_f64()?;
+    let distance = match anchor {
+        Anchor::Controls => controls.top().min(0.0).max(overflow),
+        Anchor::Buttons(y) => (end - y).min(controls.bottom()).max(overflow),
+        Anchor::Top => overflow.max(0.0).min(controls.top()),
+    };
+    Some(distance.round())
+}
+
+fn bounds(selector: &str) -> Option<web_sys::DomRect> {
+    Some(browser::find(selector)?.get_bounding_client_rect())
+}

@@ -1,0 +1,152 @@
+// What the stage has in view in each window, and what may not move. lesson.spec.ts covers the lesson's steps.
+
+import { expect, type Page, test } from "@playwright/test";
+import {
+  blockRequests,
+  caption,
+  diagram,
+  expectStageToFit,
+  expectToFit,
+  open,
+  scrollsHorizontally,
+  useTool,
+  WINDOWS,
+} from "../simulator";
+
+const { phone, smallPhone, landscape, laptop, monitor } = WINDOWS;
+const main = (page: Page) => page.locator("[data-id=next]");
+const REDLOCK = "service=redlock&scenario=clock-jump";
+
+/** The first page, and the links to the four experiments. */
+const RUNS = ["", "pause=8", "storage=fencing", "pause=3", REDLOCK];
+
+/** The height of the time axis, in pixels. */
+const AXIS = 22;
+
+for (const [name, size] of Object.entries(WINDOWS)) {
+  test.describe(name, () => {
+    test.use({ viewport: size });
+
+    test("each experiment opens with what the window has room for, and a press shows the whole stage", async ({
+      page,
+    }) => {
+      test.slow();
+      for (const query of RUNS) {
+        await open(page, query);
+        await expect(page.getByRole("heading", { level: 1 })).toHaveCount(1);
+        await expect(page.locator(".intro")).toBeVisible({ visible: !query || size === monitor });
+        if (size !== landscape) await expectToFit(page.locator(".dock .strip"));
+        if (size !== landscape && size !== smallPhone) {
+          await expectToFit(page.locator(".settings"));
+          await expectToFit(diagram(page), AXIS);
+        }
+        if (size === monitor) await expectToFit(page.locator(".reason ol"));
+        await page.locator("[data-id=play]").click();
+        await expect(page.locator(".cards")).toBeVisible();
+        await expectStageToFit(page);
+        await page.getByRole("button", { name: /^(Timeline|Hide the state)$/ }).click();
+        await expectStageToFit(page);
+      }
+    });
+
+    test("the first three exercises show their result", async ({ page }) => {
+      const enterDuration = async () => {
+        await page.getByRole("textbox", { name: "Duration in seconds" }).fill("8");
+        await page.keyboard.press("Enter");
+      };
+      await page.goto("exercises.html");
+      for (const solve of [
+        enterDuration,
+        () => page.getByLabel("Fault start").selectOption("just before A writes").then(enterDuration),
+        async () => {
+          await page.getByRole("button", { name: "Add a fault" }).click();
+          await expect(page.getByLabel("Fault target")).toBeFocused();
+          await page.keyboard.press("Tab");
+          await page.getByLabel("Fault type").selectOption("has its write delayed");
+        },
+      ]) {
+        await solve();
+        await expect(caption(page)).toContainText("Solved.");
+        await expectStageToFit(page);
+        await page.getByRole("button", { name: "Next exercise" }).click();
+        await expect(page.locator("#title")).toBeFocused();
+        await expectToFit(page.locator("#title"));
+      }
+    });
+
+    test("the start of the app moves nothing on the first page, and no link's diagram @layout", async ({ page }) => {
+      test.slow();
+      for (const query of [
+        "",
+        REDLOCK,
+        "service=postgres",
+        "library=shedlock",
+        "compare=storage:fencing",
+        "client-view=on",
+      ]) {
+        const unblock = await blockRequests(page, "**/split_*.wasm");
+        await page.goto(`./?${query}`);
+        if (query) await expect(page.locator(".previewed canvas")).toBeVisible();
+        const parts = page.locator(query ? ".diagram" : ".settings, .diagram, .dock .strip > :visible, .reason");
+        const boxes = () =>
+          parts.evaluateAll((all) =>
+            all.flatMap((part) => Object.values<number>(part.getBoundingClientRect().toJSON())),
+          );
+        const before = await boxes();
+        unblock();
+        await expect(diagram(page)).toBeVisible();
+        const shifts = (await boxes()).map((edge, index) => Math.abs(edge - before[index]));
+        expect.soft(Math.max(...shifts), `?${query}: ${shifts}`).toBeLessThan(1);
+      }
+    });
+  });
+}
+
+// The last window is the laptop's at 200 % zoom.
+for (const size of [{ width: 320, height: 553 }, laptop, { width: 683, height: 325 }])
+  test(`no bar hides the focus in either direction at ${size.width} px @wide`, async ({ page }) => {
+    test.slow();
+    await page.setViewportSize(size);
+    for (const url of ["./", "learn.html?step=balance", "exercises.html?exercise=2"]) {
+      await page.goto(url);
+      await expect(diagram(page)).toBeVisible();
+      expect(await scrollsHorizontally(page), url).toBe(false);
+      const stops = url === "./" ? 28 : 12;
+      for (const key of [...Array(stops).fill("Tab"), ...Array(stops - 1).fill("Shift+Tab")]) {
+        await page.keyboard.press(key);
+        await expectToFit(page.locator(":focus"));
+      }
+    }
+  });
+
+test("a double click is one press", async ({ page }) => {
+  await open(page);
+  for (const label of ["Resume A", "Skip to the end", "Pause A again"]) {
+    await main(page).dblclick();
+    await expect(main(page)).toContainText(label);
+  }
+});
+
+test("on a phone, Fencing does not move the buttons, and an edit in a tool does not scroll", async ({ page }) => {
+  await page.setViewportSize(phone);
+  await open(page, "pause=8");
+  const box = await main(page).boundingBox();
+  await page.getByRole("switch").click();
+  await expect(caption(page)).toHaveText("B’s write is safe.");
+  expect(await main(page).boundingBox()).toEqual(box);
+  await useTool(page, "Options");
+  const option = page.getByRole("region", { name: "Options" }).getByRole("checkbox").first();
+  await option.check();
+  for (const part of [diagram(page), option]) await expectToFit(part);
+});
+
+test("on a monitor, the enlarged diagram's handle follows the pointer", async ({ page }) => {
+  await page.setViewportSize(monitor);
+  await open(page);
+  const handle = page.getByRole("slider", { name: "Duration of the fault" });
+  await handle.hover();
+  await page.mouse.down();
+  await page.mouse.move(1000, 400, { steps: 4 });
+  const { x, width } = (await handle.boundingBox())!;
+  expect(Math.abs(x + width / 2 - 1000)).toBeLessThan(width / 2);
+});
