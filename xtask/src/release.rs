@@ -54,7 +54,7 @@ pub fn finalize(sh: &Shell, url: Option<&str>) -> Result<()> {
         for page in pages {
             let html = sh.read_file(&page)?;
             // Skip single-file pages, which inline their assets and already have their own policy.
-            if !html.contains("Content-Security-Policy") {
+            if !html.contains("http-equiv=\"Content-Security-Policy\"") {
                 sh.write_file(page, with_csp(&prefix_file_names(&html, &folder))?)?;
             }
         }

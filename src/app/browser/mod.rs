@@ -323,7 +323,9 @@ pub fn ignore_double_clicks(selector: &'static str) {
     let (is_touch, pressed_at) = (matches_media("(pointer: coarse)"), Cell::new(f64::MIN));
     listen(&window(), "click", move |event| {
         let interval_ms = match event.unchecked_ref::<web_sys::MouseEvent>().detail() {
-            2.. => 500.0,
+            2 => f64::INFINITY,
+            // The count goes on while someone clicks through the steps.
+            3.. => 500.0,
             // Not every browser counts taps.
             1 if is_touch.get_untracked() => 300.0,
             _ => f64::MIN,

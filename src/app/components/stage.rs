@@ -23,7 +23,7 @@ pub fn Stage(
         }
         // This runs before the button's own handler changes the layout.
         browser::listen(&document(), "click", move |event| {
-            if browser::is_within(event, ".dock button, .alternative") {
+            if browser::is_within(event, ".dock button, .alternative, .cards-toggle") {
                 scroller.reveal_above_buttons();
             } else if browser::is_within(event, ".stage .defenses button") {
                 scroller.reveal_top();
@@ -40,7 +40,8 @@ pub fn Stage(
             let focused = browser::find(
                 ":is(a, button, input, select, [role=slider]):focus, :is(a, button):active",
             );
-            if focused.is_none_or(|focused| focused == control) {
+            let is_valid = browser::find(".stage-controls :is(.field-error, .errors li)").is_none();
+            if is_valid && focused.is_none_or(|focused| focused == control) {
                 scroller.reveal();
             }
         });

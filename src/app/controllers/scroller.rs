@@ -45,7 +45,8 @@ impl Scroller {
     /// past them, for example to the log, stays there.
     pub fn reveal_above_buttons(self) {
         if let Some(dock) = bounds(".dock").filter(|dock| dock.bottom() > 0.0) {
-            self.track(Anchor::Buttons(dock.bottom()));
+            // A page scrolls by whole pixels, and the remainders must not add up.
+            self.track(Anchor::Buttons(dock.bottom().round()));
         }
     }
 

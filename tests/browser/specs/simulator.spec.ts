@@ -111,6 +111,10 @@ for (const size of COMMON_WINDOWS) {
         await expect(title).toBeFocused();
         await expect(page.getByRole("region", { name }).locator(".lazy > div")).toBeVisible();
         edges.add((await title.boundingBox())!.x);
+      } else if (size === WINDOWS.phone) {
+        // These take place on the stage, which fills a phone's window.
+        await expectStageToFit(page);
+        continue;
       }
       for (const button of [toolsButton(page), page.getByRole("button", { name: "Share" })])
         await expect.poll(() => isOnTop(button), name).toBe(true);

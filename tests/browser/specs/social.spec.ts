@@ -51,7 +51,7 @@ for (const colorScheme of ["light", "dark"] as const) {
     const background = await page.evaluate(() => getComputedStyle(document.body).backgroundColor);
     expect(background).toBe(colorScheme === "dark" ? "rgb(20, 22, 26)" : "rgb(255, 255, 255)");
     expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBeLessThanOrEqual(320);
-    const link = page.getByRole("link", { name: "Simulator", exact: true });
+    const link = page.getByRole("link", { name: "Lock simulator", exact: true });
     expect(await link.evaluate((link: HTMLAnchorElement) => link.href)).toBe(SITE_URL ?? baseURL);
   });
 }
