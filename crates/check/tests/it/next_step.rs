@@ -55,7 +55,10 @@ fn each_run_of_the_menus_leads_to_the_lesson_without_repeating_a_run() {
 fn gap_in_fencing_is_a_detour_on_the_page_and_the_next_step_of_a_figure() {
     let follow_up = FollowUp::of(&Run::of(&run_query("storage=fencing").resolved));
     for suggestion in [follow_up.detour(), follow_up.in_figure.as_ref()] {
-        assert_eq!(suggestion.unwrap().button.title, "What if A resumes before B writes?");
+        assert_eq!(
+            suggestion.expect("the gap should be offered").button.title,
+            "What if A resumes before B writes?"
+        );
     }
 }
 

@@ -62,7 +62,7 @@ pub fn StripSlider(
     map: Signal<Option<std::sync::Arc<FailureMap>>>,
     selection: Memo<Option<Selection>>,
 ) -> impl IntoView {
-    let (url, navigator, playback) = (use_url(), use_navigator(), use_playback());
+    let (url, navigator, play) = (use_url(), use_navigator(), use_play_in_view());
     let layout = Memo::new(move |_| StripLayout::of(&*map.get()?, site));
     let marker = Memo::new(move |_| selection.get()?.duration_at(site));
     // A strip that is not selected starts from the duration of the run's fault.
@@ -109,7 +109,6 @@ pub fn StripSlider(
     let on_up = move |event: PointerEvent| {
         gesture.set_value(gesture.get_value().released(event.client_x()));
     };
-    let scroller = use_scroller();
     // A tap's click can arrive frames after its release, and goes to whatever is under the finger
     // by then. So the page must not scroll before the click.
     let on_click = move |_| {
@@ -117,8 +116,7 @@ pub fn StripSlider(
             && select_at(x)
             && url.place() != Placement::Lesson
         {
-            playback.play(Story::first_fault_ms);
-            scroller.reveal();
+            play(Story::first_fault_ms);
         }
         gesture.set_value(Gesture::Idle);
     };
@@ -129,8 +127,7 @@ pub fn StripSlider(
         }
         if key == "Enter" || key == " " {
             if marker.get().is_some() || select(&|it| it.stop_at(it.position(value()))) {
-                playback.play(|_| 0.0);
-                scroller.reveal();
+                play(|_| 0.0);
             }
         } else if !select(&|it| it.stop_after_key(&key, value())) {
             return;
@@ -189,5 +186,14 @@ fn bands(layout: &StripLayout, width: f64, marker: Option<Duration>) -> impl Int
         {layout.segments.iter().map(band).collect_view()}
         {layout.labels(width, marker).into_iter().map(label).collect_view()}
         {left.map(|left| view! { <b class="thumb" class:beyond=is_beyond style=left></b> })}
+    }
+}
+
+/// Returns a function that plays the run from a position in its story, and brings the stage into view.
+fn use_play_in_view() -> impl Fn(fn(&Story) -> f64) + Copy {
+    let (playback, scroller) = (use_playback(), use_scroller());
+    move |from| {
+        playback.play(from);
+        scroller.reveal();
     }
 }
