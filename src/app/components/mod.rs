@@ -19,5 +19,6 @@ pub mod shortcuts;
 pub mod site_frame;
 pub mod slides;
 pub mod stage;
+pub mod steady_height;
 pub mod timeline;
 pub mod toolbar;

@@ -6,8 +6,9 @@ use locksim_view::text::library::validation_error;
 
 use super::cards_slot::CardsSlot;
 use super::shortcuts;
+use super::steady_height::SteadyHeight;
 use super::timeline::Timeline;
-use crate::app::context::{use_drag, use_mode, use_navigator, use_player, use_url};
+use crate::app::context::{use_mode, use_navigator, use_url};
 use crate::app::{browser, context};
 
 /// Creates the page's state from a query string, and sets up history navigation and the
@@ -31,22 +32,6 @@ pub fn init_page(query_string: &str, placement: Placement) {
 pub fn Views() -> impl IntoView {
     shortcuts::listen();
     view! { <div class="views"><CardsSlot /><Timeline /></div> }
-}
-
-/// Content above the timeline. It keeps its height while the user holds a handle or pauses A, so
-/// that a longer text moves nothing away from the pointer.
-#[component]
-pub fn SteadyHeight(children: Children) -> impl IntoView {
-    let (drag, element) = (use_drag(), NodeRef::<leptos::html::Div>::new());
-    let player = use_player();
-    let is_held = Memo::new(move |_| drag.is_pointer_down() || player.get().horizon().is_some());
-    let style = move || {
-        let element = is_held.get().then(|| element.get_untracked()).flatten()?;
-        // Sixty-fourths are the browser's own unit, and formatting a float would add to the download.
-        let height = (element.get_bounding_client_rect().height() * 64.0) as i32;
-        Some(format!("height: calc({height}px / 64); overflow: clip; overflow-clip-margin: 8px"))
-    };
-    view! { <div class="steady" node_ref=element style=style>{children()}</div> }
 }
 
 /// Dismissible warnings about the URL or the last edit.

@@ -4,7 +4,7 @@
 use leptos::prelude::*;
 use web_sys::{Element, Event, KeyboardEvent};
 
-use super::run_view::SteadyHeight;
+use super::steady_height::SteadyHeight;
 use crate::app::browser;
 use crate::app::context::{use_scroller, use_timeline};
 

@@ -15,8 +15,9 @@ use crate::app::components::caption::{Answers, Caption, PlayButton, RunCaptionSp
 use crate::app::components::cards_slot::CardsToggle;
 use crate::app::components::next_button::{AlternativeButton, NextButton, use_offer};
 use crate::app::components::panel_frame::MapPanel;
-use crate::app::components::run_view::{Notices, SteadyHeight, Views, init_page};
+use crate::app::components::run_view::{Notices, Views, init_page};
 use crate::app::components::sentence::{Sentence, Settings, ShortSentence};
+use crate::app::components::steady_height::SteadyHeight;
 use crate::app::components::toolbar::FigureToolbar;
 use crate::app::context::{
     use_mode, use_navigator, use_player, use_quiz, use_run, use_timeline, use_url,
