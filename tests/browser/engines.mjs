@@ -265,7 +265,7 @@ for (const name of (process.env.ENGINES ?? "firefox,webkit").split(",")) {
       await page.get(file.href);
       await expectText(".cap", "Nothing is lost.");
       await expectText(".sentence", "There are 3 clients.");
-      await (await find(".play")).click();
+      await (await find("#simulator:not(.waiting) .play")).click();
       await expectText(".cap", "Client A acquires the lock");
       const loaded = await page.executeScript(() => performance.getEntriesByType("resource").map(({ name }) => name));
       assert.deepEqual(loaded, []);

@@ -199,7 +199,7 @@ fn is_fault_list(scenario: Scenario, params: &Params) -> bool {
 }
 
 /// Returns a scenario's label in the summary's `<select>`. If the label leaves out the faults,
-/// [`scenario_suffix`] lists them.
+/// the words after the menu list them.
 pub fn scenario_option_label(scenario: Scenario, run: &Resolved) -> String {
     if is_fault_list(scenario, run.params()) {
         "this happens".into()
