@@ -1,5 +1,5 @@
-//! The stage of the first page, the lesson and the exercises: a figure, with its controls above it,
-//! and its caption and buttons in a dock that stays within the window.
+//! The layout in which the site's pages show a run: the controls, the figure, and a dock that keeps
+//! the caption and the buttons within the window.
 
 use leptos::prelude::*;
 use web_sys::{Element, Event, KeyboardEvent};

@@ -128,8 +128,9 @@ impl FaultDrag {
         if self.pointer.get_value().is_none() {
             return;
         }
-        self.pointer.set_value(Some(browser::timeline_x(event)));
-        apply(time_at(self.timeline, browser::timeline_x(event)));
+        let x = browser::timeline_x(event);
+        self.pointer.set_value(Some(x));
+        apply(time_at(self.timeline, x));
         if !self.is_growing.get_value() {
             self.grow(apply);
         }
