@@ -1,10 +1,13 @@
-//! Tests of the explanations that most visitors see: those of the runs that the menus offer.
+//! Tests of the explanations that most visitors see: those of the runs that the menus offer, and
+//! of each library's defaults.
 
 use std::fmt::Write as _;
 use std::mem::discriminant;
 
 use locksim_analysis::explanation::{Chain, Ending, StepKind};
 use locksim_analysis::{Run, explain};
+use locksim_params::library::LibraryId;
+use locksim_params::{Keyword, Scenario};
 use locksim_test_support::menus::{Column, menu_columns};
 use locksim_test_support::query_string;
 use locksim_view::text::{line_of_event, premise, step_log};
@@ -13,10 +16,9 @@ use crate::support::menus::menu_runs;
 use crate::support::verdict_of;
 
 /// Runs with the same explanation share an entry, so that a reviewer reads it only once.
-#[test]
-fn explanations_of_all_menu_runs_match_snapshot() {
+fn assert_snapshot_of_explanations(snapshot: &str, columns: impl IntoIterator<Item = Column>) {
     let mut text = String::new();
-    for Column { name, runs } in menu_columns() {
+    for Column { name, runs } in columns {
         let mut entries: Vec<(String, String)> = Vec::new();
         for run in runs.iter().map(Run::of) {
             let query = format!("?{}\n", query_string(run.params()));
@@ -32,8 +34,24 @@ fn explanations_of_all_menu_runs_match_snapshot() {
             .expect("writing to a String cannot fail");
     }
     insta::with_settings!({ prepend_module_to_snapshot => false, omit_expression => true }, {
-        insta::assert_snapshot!("menus", text);
+        insta::assert_snapshot!(snapshot, text);
     });
+}
+
+#[test]
+fn explanations_of_all_menu_runs_match_snapshot() {
+    assert_snapshot_of_explanations("menus", menu_columns());
+}
+
+#[test]
+fn explanations_of_each_library_in_each_scenario_match_snapshot() {
+    let scenarios = Scenario::KEYWORDS.iter().filter(|name| **name != Scenario::Custom.keyword());
+    let columns = scenarios.map(|scenario| {
+        let run = |library: &LibraryId| library.params_with(&format!("scenario={scenario}"));
+        let runs = LibraryId::ALL.iter().map(|library| run(library).resolve());
+        Column { name: scenario.to_string(), runs: runs.collect() }
+    });
+    assert_snapshot_of_explanations("libraries", columns);
 }
 
 #[test]
