@@ -40,6 +40,8 @@ pub enum Assumption {
     FullGracePeriod,
     /// The application retries, because ShedLock never waits for a lock.
     OwnRetryLoop,
+    /// Laravel's lock is that of its scheduler, although the workload is not a job.
+    SchedulerLock,
     /// The session is created with a lock-delay of zero, which Consul's Go client cannot request.
     ZeroLockDelay,
     /// The application stops its work when the lock is lost, although `abort` is off.
@@ -123,6 +125,7 @@ impl Assumption {
             NoRestart,
             FullGracePeriod,
             OwnRetryLoop,
+            SchedulerLock,
             ZeroLockDelay,
             OwnAbort,
             RetriesAfterError,
@@ -225,7 +228,7 @@ impl Assumption {
             (
                 ImmediatePromotion | FullGracePeriod | ZeroLockDelay | RetriesAfterError
                 | OwnLeaseTimer | NoLeaseTimer | StretchedTimeout(_) | EarlyDeadline(_)
-                | CommandStops | DatabaseStops | UnshiftedTimer | Condition(_),
+                | CommandStops | DatabaseStops | UnshiftedTimer | SchedulerLock | Condition(_),
                 _,
             ) => return None,
         }
@@ -297,6 +300,7 @@ impl Assumption {
                     && !run.is_recurring()
                     && !causes.denials.is_empty()
             }
+            SchedulerLock => is_laravel_without_job(run.params()),
             ZeroLockDelay => {
                 service == ServiceKind::Consul
                     && setup.profile().lock_delay().is_zero()
@@ -328,6 +332,10 @@ impl Assumption {
             }
         }
     }
+}
+
+fn is_laravel_without_job(params: &Params) -> bool {
+    params.library == Some(LibraryId::Laravel) && !params.workload.is_scheduled()
 }
 
 /// Returns `setup` with each of its outages turned into one of this `kind`.

@@ -35,6 +35,8 @@ pub struct Causes {
     pub abandoned_renewals: Vec<AbandonedRenewal>,
     /// The first denied renewal of each attempt whose library retries it.
     pub ignored_denials: Vec<IgnoredDenial>,
+    /// The first retry of each release that has one.
+    pub release_retries: Vec<ReleaseRetry>,
     /// The last denied request of each attempt that has one.
     pub denials: Vec<Denial>,
     /// What each client does, indexed by client. The spans have no gaps, and the last never ends.
@@ -270,6 +272,17 @@ pub struct AbandonedRenewal {
     pub attempt: Attempt,
     /// Why the library stops.
     pub reason: AbandonReason,
+}
+
+/// A release that its client sends again, because it has had no reply.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct ReleaseRetry {
+    /// The client.
+    pub client: ClientId,
+    /// Its attempt.
+    pub attempt: Attempt,
+    /// When it retries.
+    pub at: Time,
 }
 
 /// A renewal that the service has denied, and that the holder's library retries without telling the

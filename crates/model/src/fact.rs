@@ -39,6 +39,8 @@ pub enum Fact {
     RenewalAbandoned(ClientId, AbandonReason),
     /// The service denies a holder's renewal, but its library retries instead of reporting the loss.
     DenialIgnored(ClientId),
+    /// This client sends its release again.
+    ReleaseRetried(ClientId),
     /// Storage serves this client's read.
     ReadServed(ClientId),
     /// This client's request for the lock reaches a server, outside an outage.

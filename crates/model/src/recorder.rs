@@ -3,7 +3,8 @@
 use crate::activity::Activity;
 use crate::causes::{
     AbandonedRenewal, ActivitySpan, Causes, Denial, EndingFault, FailedMessages, FaultId,
-    IgnoredDenial, LeaseDeadline, LeasePeriod, LockEndCause, ObservedFault, SentWrite, ServedRead,
+    IgnoredDenial, LeaseDeadline, LeasePeriod, LockEndCause, ObservedFault, ReleaseRetry,
+    SentWrite, ServedRead,
 };
 use crate::event::{Event, EventKind, FencedRead, LockEndReason, MessageTopic, Observer, Write};
 use crate::fact::{Effect, Fact, Lease, LeaseOrigin, MessageFate, MessageHeader};
@@ -118,6 +119,7 @@ impl Observer for Recorder {
                 self.continue_activity(at, client, activity, effect)
             }
             Fact::DenialIgnored(client) => self.ignore_denial(at, client),
+            Fact::ReleaseRetried(client) => self.retry_release(at, client),
             Fact::LeaseBegan(lease) => self.begin_lease(lease),
             Fact::KeyExpiryScheduled(server, client, until) => {
                 self.causes.deadlines.push(LeaseDeadline { client, server, set_at: at, until })
@@ -168,6 +170,14 @@ impl Recorder {
         let denials = &mut self.causes.ignored_denials;
         if !denials.iter().any(|denial| (denial.client, denial.attempt) == (client, attempt)) {
             denials.push(IgnoredDenial { client, attempt, at, next_event: self.events.len() });
+        }
+    }
+
+    fn retry_release(&mut self, at: Time, client: ClientId) {
+        let Some(attempt) = self.attempt_of(client) else { return };
+        let retries = &mut self.causes.release_retries;
+        if !retries.iter().any(|retry| (retry.client, retry.attempt) == (client, attempt)) {
+            retries.push(ReleaseRetry { client, attempt, at });
         }
     }
 

@@ -6,7 +6,7 @@
 use locksim_model::limits::LimitValue;
 use locksim_model::{Duration, ServiceKind};
 use locksim_params::Resolved;
-use locksim_params::library::LibraryId;
+use locksim_params::library::{LibraryId, Renewer};
 
 use super::Assumption;
 
@@ -61,7 +61,7 @@ impl Assumption {
         use LimitKind::*;
         let (params, setup) = (lock.params(), lock.setup());
         let uses = |library| params.library == Some(library);
-        let has_own_renewal = setup.has_renewals() && leaves_renewal_to_application(lock);
+        let has_own_renewal = setup.has_renewals() && params.renewer() == Renewer::Application;
         let uses_grpc = params.service == ServiceKind::Etcd && !uses(LibraryId::Patroni);
         let has_own_timer = params.needs_own_lease_timer();
         let calls_using = setup.has_renewals() && uses(LibraryId::NodeRedlock);
@@ -101,14 +101,5 @@ impl Assumption {
         let timer = (kind == LeaderOverlap && has_own_timer).then_some(Assumption::OwnLeaseTimer);
         let needed = conditions.into_iter().filter(|(_, is_needed)| *is_needed);
         needed.map(|(condition, _)| Assumption::Condition(condition)).chain(timer).collect()
-    }
-}
-
-fn leaves_renewal_to_application(lock: &Resolved) -> bool {
-    use LibraryId::*;
-    match lock.params().library {
-        Some(RedisPy | Redsync | Laravel) => true,
-        Some(ClientGo | Etcd | Patroni | ShedLock | Redisson | NodeRedlock | Curator) => false,
-        None => matches!(lock.params().service, ServiceKind::Redis | ServiceKind::Redlock),
     }
 }

@@ -5,10 +5,10 @@ use locksim_model::activity::Blocker;
 use locksim_model::causes::EndingFault;
 use locksim_model::engine::{StepBudget, World};
 use locksim_model::event::LockEndReason;
-use locksim_model::{Duration, Fault};
+use locksim_model::{ClientId, Duration, EventKind, Fault};
 
 use crate::diagnosis::{Cause, rerun_without};
-use crate::run::{Interval, NEVER, Run};
+use crate::run::{ClientAttempt, Interval, NEVER, Run};
 
 /// The longest interval of a run in which a live client wanted to work but no client did.
 #[derive(Clone, PartialEq, Debug)]
@@ -20,6 +20,8 @@ pub(super) struct Downtime {
     pub faults: Vec<Fault>,
     /// The index in [`Run::tenures`] of the last tenure that began before it.
     pub last_tenure: Option<usize>,
+    /// The candidate whose start begins the downtime, if there has been no leader for a while by then.
+    pub late_candidate: Option<ClientId>,
     /// The mechanisms that prolonged the downtime, in the order in which they took effect.
     pub causes: Vec<DowntimeCause>,
     /// Whether the lock stays blocked beyond one lease for most of the downtime.
@@ -39,10 +41,12 @@ pub enum DowntimeCause {
     LockDelay,
     /// Waiters notice that the lock is free only when they next poll.
     Polling,
+    /// A waiter that hears of no release sleeps until the lease that it last saw would expire.
+    NoNotification,
 }
 
 /// The minimum delay that a cause must add to be reported.
-const MIN_REPORTED_DELAY: Duration = Duration::from_millis(500);
+pub(super) const MIN_REPORTED_DELAY: Duration = Duration::from_millis(500);
 
 /// Returns whether `part` of a wait that takes `whole` is worth reporting.
 pub(super) fn is_significant(part: Duration, whole: Duration) -> bool {
@@ -50,6 +54,11 @@ pub(super) fn is_significant(part: Duration, whole: Duration) -> bool {
 }
 
 impl Downtime {
+    /// Returns the duration of the downtime if that is the whole time without a leader.
+    pub fn leaderless(&self) -> Option<Duration> {
+        self.late_candidate.is_none().then(|| self.span.duration())
+    }
+
     /// Analyzes the longest idle interval of a run, ignoring all others. Returns `None` if there is
     /// no idle interval or the longest one does not end within the run.
     pub fn of(run: &Run, budget: &StepBudget) -> Option<Downtime> {
@@ -101,11 +110,11 @@ impl Downtime {
                 Some((DowntimeCause::MinimumHold, run.time_blocked(next?.id, hold, is_held)))
             }
         });
-        let polls = !setup.polling_range().end().is_zero();
+        let why_asleep = next.and_then(|next| sleep_cause(run, next));
         let parts = [
             why_held,
             Some((DowntimeCause::LockDelay, withheld)),
-            polls.then_some((DowntimeCause::Polling, polling)),
+            why_asleep.map(|cause| (cause, polling)),
         ];
         let significant =
             parts.into_iter().flatten().filter(|(_, time)| is_significant(*time, duration));
@@ -115,8 +124,34 @@ impl Downtime {
             span,
             faults: setup.faults.iter().copied().filter(is_responsible).collect(),
             last_tenure,
+            late_candidate: late_candidate(run, span),
             causes: causes.collect(),
             far_exceeds_lease: blocked.saturating_sub(lease) * 2 > duration,
         })
     }
+}
+
+/// Returns why `waiter` sleeps before the request that succeeds. Returns `None` if it is queued, or
+/// if it backs off because the service has not replied.
+fn sleep_cause(run: &Run, waiter: &ClientAttempt) -> Option<DowntimeCause> {
+    let setup = run.setup();
+    if !setup.client_rules.keys().subscribes_to_release {
+        return (!setup.polling_range().end().is_zero()).then_some(DowntimeCause::Polling);
+    }
+    let mut events = run.trace.events.iter().rev().filter(|event| waiter.includes(event));
+    let is_denied = events.find_map(|event| match event.kind {
+        EventKind::AcquireFailed { replies, .. } => Some(replies > 0),
+        _ => None,
+    })?;
+    is_denied.then_some(DowntimeCause::NoNotification)
+}
+
+fn late_candidate(run: &Run, downtime: Interval) -> Option<ClientId> {
+    let leaders =
+        run.attempts().filter(|leader| leader.acquired_at.is_some_and(|at| at <= downtime.from));
+    let uncounted = downtime.from.since(leaders.map(|leader| leader.hold_ended_at).max()?);
+    let candidate =
+        run.attempts().find(|candidate| candidate.requested_at == Some(downtime.from))?;
+    (run.workload().is_leader() && is_significant(uncounted, downtime.duration()))
+        .then_some(candidate.id)
 }

@@ -1,12 +1,13 @@
 //! The last step of a causal chain: how a client's work ends, and what storage does with it.
 
-use locksim_model::causes::SentWrite;
+use locksim_model::causes::{FailedMessages, SentWrite};
 use locksim_model::engine::StepBudget;
 use locksim_model::event::{AbortReason, MessageTopic, RejectReason};
-use locksim_model::fact::AbandonReason;
+use locksim_model::fact::{AbandonReason, MessageFate};
 use locksim_model::protocol::Protocol;
 use locksim_model::{AbortPolicy, Event, EventKind, FaultKind, Outcome, StorageCheckKind, Time};
 
+use super::downtime::MIN_REPORTED_DELAY;
 use super::holder::Holder;
 use super::step::{Ending, NearMissReason, Step, StepKind, StopReason, TokenPair, WriterState};
 use crate::run::{AcceptedWrite, ClientAttempt, RejectedWrite, Run};
@@ -189,6 +190,19 @@ pub(super) fn reacquisition(run: &Run, attempt: &ClientAttempt) -> Option<Step> 
     .then_some(Step { event: next.event, kind })
 }
 
+/// Returns whether a holder that stops `at` is still waiting for a request of its last renewal,
+/// well after the outage in which that request was sent. Only client-go waits that long.
+fn outlasts_outage(run: &Run, attempt: &ClientAttempt, at: Time) -> bool {
+    let last = run.failed_messages(attempt, MessageTopic::Renewal).next_back();
+    let is_hanging = |streak: &FailedMessages| {
+        let outage = &run.trace.causes[streak.fault];
+        streak.fate == MessageFate::Unanswered
+            && attempt.renewals.last() < Some(&streak.last)
+            && at.since(outage.span.to) >= MIN_REPORTED_DELAY
+    };
+    run.setup().profile().is_timed_by_waiters() && last.is_some_and(is_hanging)
+}
+
 /// Returns the index of the event in which a holder aborts, and what stops it.
 fn stop(run: &Run, attempt: &ClientAttempt) -> Option<(usize, StopReason)> {
     let (at, reason) = attempt.aborted.filter(|(_, reason)| !reason.was_waiting())?;
@@ -207,6 +221,7 @@ fn stop(run: &Run, attempt: &ClientAttempt) -> Option<(usize, StopReason)> {
         StopReason::Timeout
     };
     let timeout = abandoned.map_or(silence, |reason| match reason {
+        AbandonReason::Deadline if outlasts_outage(run, attempt, at) => StopReason::HungRenewal,
         AbandonReason::Deadline => StopReason::RenewalDeadline,
         AbandonReason::Errors => StopReason::Errors,
         AbandonReason::Expiry => StopReason::ExpiryAtRenewal,

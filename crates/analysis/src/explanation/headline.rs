@@ -49,6 +49,8 @@ pub enum Headline {
     },
     /// There is no leader for this long.
     NoLeader(Duration),
+    /// This client starts when there is no leader, and it takes this long until there is one.
+    LateCandidate(ClientId, Duration),
     /// The leader does no work for this long, and then continues.
     NoProgress(Duration),
     /// This client becomes leader without any downtime.
@@ -126,9 +128,15 @@ impl Headline {
                 }
             }
             // The time without a leader matters more than the step-down that caused it.
-            (Property::Stepdown, _, Some(downtime)) => Headline::NoLeader(downtime.span.duration()),
+            (Property::Stepdown, _, Some(downtime)) => Headline::without_leader(downtime),
             _ => Headline::of_violation(run, finding),
         }
+    }
+
+    fn without_leader(downtime: &Downtime) -> Headline {
+        let duration = downtime.span.duration();
+        let candidate = downtime.late_candidate;
+        candidate.map_or(Headline::NoLeader(duration), |id| Headline::LateCandidate(id, duration))
     }
 
     /// Returns the headline of a run in which no write is lost or rejected.
@@ -222,11 +230,13 @@ impl Headline {
         let mut terms: Vec<_> =
             run.attempts().filter_map(|attempt| Some((attempt.acquired_at?, attempt.id))).collect();
         terms.compact_sort();
-        match (downtime.map(|downtime| downtime.span), terms.as_slice()) {
-            (Some(span), _) if terms.iter().any(|(at, _)| span.from < *at && *at <= span.to) => {
-                Headline::NoLeader(span.duration())
+        match (downtime, terms.as_slice()) {
+            (Some(downtime @ Downtime { span, .. }), _)
+                if terms.iter().any(|(at, _)| span.from < *at && *at <= span.to) =>
+            {
+                Headline::without_leader(downtime)
             }
-            (Some(span), _) => Headline::NoProgress(span.duration()),
+            (Some(downtime), _) => Headline::NoProgress(downtime.span.duration()),
             (None, [_, (_, successor), ..]) => Headline::LeaderChanges(*successor),
             (None, [(_, leader)]) => Headline::LeaderRemains(*leader),
             (None, []) => Headline::NothingLost,

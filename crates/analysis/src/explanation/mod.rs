@@ -23,8 +23,8 @@ use locksim_model::{OutcomeClass, Property, WorkloadKind};
 pub use notes::{DowntimeNote, Note, RetryOutcome, StepdownEffect};
 pub use step::{
     Disruption, Ending, ExpiryCause, ExpiryTimer, ExpiryTiming, Leeway, LockEnd, Missed,
-    NearMissReason, Progress, Protection, Rival, RivalAction, SkipCause, Step, StepKind,
-    StopReason, Takeover, TakeoverDelay, TokenPair, WriterState,
+    NearMissReason, Progress, Protection, ReleaseRetries, Rival, RivalAction, SkipCause, Step,
+    StepKind, StopReason, Takeover, TakeoverDelay, TokenPair, WriterState,
 };
 pub use tone::Tone;
 

@@ -23,6 +23,14 @@ pub enum Note {
     MaskedFaults(Vec<Cause>),
     /// The property of the headline is also violated without any of the faults.
     WithoutFaults(Property),
+    /// The property of the headline is also violated without any of the faults, but only because the
+    /// scenario prolongs client A's work.
+    LongWorkAlone {
+        /// The violated property.
+        property: Property,
+        /// A client that then gives up waiting, if one does.
+        waiter: Option<ClientId>,
+    },
     /// Another violation.
     Violation {
         /// The violated property.
@@ -131,6 +139,8 @@ pub struct DowntimeNote {
     pub tenure: Option<usize>,
     /// Whether it is a time without a leader, which matters even without a reason.
     pub is_without_leader: bool,
+    /// The candidate whose start begins it, if there has been no leader for a while by then.
+    pub late_candidate: Option<ClientId>,
     /// Its duration, or `None` if that is already stated.
     pub duration: Option<Duration>,
     /// The responsible faults.
@@ -163,6 +173,7 @@ impl Note {
             Causes(_)
             | MaskedFaults(_)
             | WithoutFaults(_)
+            | LongWorkAlone { .. }
             | DeletedOtherKey { .. }
             | RenewedOtherKey { .. }
             | RecreatedKey(_)

@@ -59,6 +59,7 @@ impl Succession<'_> {
                     TakeoverDelay::Outage { .. }
                         | TakeoverDelay::SuspendedLease
                         | TakeoverDelay::PartitionedRelease
+                        | TakeoverDelay::NoNotification
                 )
             );
         let leaderless = ended_by(self.downtime, self.next).filter(|downtime| {
@@ -81,7 +82,7 @@ impl Succession<'_> {
             predecessor: holder.client,
             delay,
             wait: Some(wait).filter(|_| has_waited && costs_only_time),
-            leaderless: leaderless.map(|downtime| downtime.span.duration()),
+            leaderless: leaderless.and_then(Downtime::leaderless),
             has_own_retry_loop,
             servers,
             tokens: (tokens.filter(|_| compares_tokens && self.conflict.is_some()))
@@ -175,8 +176,10 @@ impl Succession<'_> {
         };
         let is_released = holder.tenure.end_reason == Some(LockEndReason::Released);
         let release = holder.obstacle(MessageTopic::Release, holder.tenure.span.from);
-        let polls = |downtime: &Downtime| {
-            downtime.causes.contains(&DowntimeCause::Polling) && !run.trace.outcome.is_unsafe()
+        let sleep = |cause: &DowntimeCause| match cause {
+            DowntimeCause::Polling => Some(TakeoverDelay::Polling),
+            DowntimeCause::NoNotification => Some(TakeoverDelay::NoNotification),
+            _ => None,
         };
         if is_blocked_by(Blocker::LockDelay) {
             Some(TakeoverDelay::LockDelay)
@@ -204,7 +207,8 @@ impl Succession<'_> {
         {
             self.recovery(whole)
         } else {
-            ended_by(self.downtime, self.next).is_some_and(polls).then_some(TakeoverDelay::Polling)
+            let downtime = ended_by(self.downtime, next).filter(|_| !run.trace.outcome.is_unsafe());
+            downtime?.causes.iter().find_map(sleep)
         }
     }
 
@@ -244,7 +248,7 @@ pub(super) fn leads_again(run: &Run, holder: &Holder, downtime: Option<&Downtime
         next.includes(event) && matches!(event.kind, EventKind::Acquired { .. })
     })?;
     let gap = ended_by(downtime, next);
-    let rival = Rival::LeadsAgain { leaderless: gap.map(|gap| gap.span.duration()) };
+    let rival = Rival::LeadsAgain { leaderless: gap.and_then(Downtime::leaderless) };
     Some(Step { event, kind: StepKind::Rival(holder.client, rival) })
 }
 

@@ -145,12 +145,7 @@ pub enum ExpiryTiming {
     /// Part of the lease had passed by then, so the lock ends after this time.
     Remainder(Duration),
     /// The service checks for expired leases only from time to time.
-    NoticedLate {
-        /// When the lease runs out.
-        expired_at: Time,
-        /// When the service ends the lock.
-        noticed_at: Time,
-    },
+    NoticedLate,
 }
 
 /// The reason why a holder neither renewed nor released its lock in time.
@@ -184,6 +179,8 @@ pub enum ExpiryCause {
     NoRetry(FaultKind),
     /// The holder's library has given up on the lock, and no longer renews it.
     GivenUp,
+    /// The holder's library has replaced its session, and the lock belongs to the old one.
+    ReplacedSession,
     /// No renewal fails, but the next one comes too late.
     SlowRenewal,
     /// The holder has crashed.
@@ -195,16 +192,24 @@ pub enum ExpiryCause {
     /// The holder has exited before the grant arrived, so it had no lock to release.
     ExitBeforeGrant,
     /// A fault keeps the holder's release from the service.
-    ReleaseLost {
-        /// Whether the holder sends it more than once.
-        is_retried: bool,
-    },
+    ReleaseLost(ReleaseRetries),
     /// The holder is done, but too late for its release to arrive.
     SlowRelease,
     /// The holder is done, and its minimum hold is longer than the lease.
     MinimumHold,
     /// The holder never learned of the grant in time.
     Unused,
+}
+
+/// What becomes of the retries of a release that has failed.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum ReleaseRetries {
+    /// The holder sends none.
+    None,
+    /// They fail too.
+    Failed,
+    /// The first reaches the service only after the lock has ended.
+    TooLate,
 }
 
 /// The mechanism by which a holder keeps its lock.
@@ -261,6 +266,8 @@ pub enum Protection {
     Pool,
     /// The lock was acquired without an expiry.
     NoExpiry,
+    /// The lock was acquired without an expiry, and a fault keeps its release from the service.
+    ReleaseLost(ReleaseRetries),
     /// The holder is done, but has a minimum hold time.
     MinimumHold,
 }
@@ -397,6 +404,9 @@ pub enum TakeoverDelay {
     SuspendedLease,
     /// The waiter notices only when it next polls.
     Polling,
+    /// The waiter sleeps until the lease that it last saw would expire, because no message about a
+    /// release reaches it.
+    NoNotification,
 }
 
 /// What the next holder does with the lock.
@@ -508,6 +518,8 @@ pub enum StopReason {
     ExpiryAtRenewal,
     /// No renewal has succeeded within its renewal deadline.
     RenewalDeadline,
+    /// Its renewal deadline passes while a request still hangs, although the outage is over.
+    HungRenewal,
     /// Its library has not heard from the service, and assumes that the lock is lost.
     Timeout,
     /// The service answers its renewals with errors.

@@ -140,6 +140,7 @@ impl Note {
             | Note::MaskedFaults(_)
             | Note::SparedWaiter { .. }
             | Note::WithoutFaults(_)
+            | Note::LongWorkAlone { .. }
             | Note::LockStuck(..)
             | Note::IgnoredDenial(_)
             | Note::Retry(..)
@@ -176,7 +177,7 @@ impl Headline {
     /// Returns what the headline states. The longest downtime follows the tenure `before_downtime`.
     pub(super) fn topics(&self, before_downtime: Option<usize>) -> Vec<Topic> {
         match self {
-            Headline::NoLeader(_) | Headline::NoProgress(_) => {
+            Headline::NoLeader(_) | Headline::LateCandidate(..) | Headline::NoProgress(_) => {
                 vec![Topic::Downtime(before_downtime)]
             }
             Headline::GivesUp { late_writer: Some(_), .. } => {
@@ -206,7 +207,9 @@ impl Step {
                 vec![delay(DowntimeCause::Expiry)]
             }
             StepKind::LockStuck(_, Protection::Pool) => settings(&[&schema::POOL]),
-            StepKind::LockStuck(_, Protection::NoExpiry) => settings(&[&schema::LEASE]),
+            StepKind::LockStuck(_, Protection::NoExpiry | Protection::ReleaseLost(_)) => {
+                settings(&[&schema::LEASE])
+            }
             StepKind::LockStuck(_, Protection::Renewal | Protection::Leaked) => {
                 settings(&[&schema::RENEW])
             }
@@ -295,6 +298,7 @@ impl Takeover {
             Some(TakeoverDelay::Polling | TakeoverDelay::Outage { .. }) => {
                 Some(DowntimeCause::Polling)
             }
+            Some(TakeoverDelay::NoNotification) => Some(DowntimeCause::NoNotification),
             _ => None,
         };
         let has_skew = matches!(self.action, RivalAction::RepeatsJob { skew: Some(_), .. });
@@ -321,9 +325,9 @@ impl Ending {
             }
             Ending::HarmlessWrite(writer, _) => (None, Some(writer)),
             Ending::Reacquires(_) => (Some(Topic::Reacquisition), None),
-            Ending::Abort { reason: StopReason::RenewalDeadline, .. } => {
-                (Some(Topic::Cause(Cause::Setting(&schema::DEADLINE))), None)
-            }
+            Ending::Abort {
+                reason: StopReason::RenewalDeadline | StopReason::HungRenewal, ..
+            } => (Some(Topic::Cause(Cause::Setting(&schema::DEADLINE))), None),
             Ending::Abort { .. }
             | Ending::Duplicate(_)
             | Ending::Completes(_)

@@ -183,7 +183,8 @@ fn shows(protection: Protection, kind: EventKind) -> bool {
         | Protection::Connection
         | Protection::Keepalive
         | Protection::Pool
-        | Protection::NoExpiry => {
+        | Protection::NoExpiry
+        | Protection::ReleaseLost(_) => {
             ends_fault
                 || FaultKind::ALL.iter().copied().any(starts)
                 || matches!(

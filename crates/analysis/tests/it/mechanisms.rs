@@ -66,6 +66,8 @@ const WRITTEN: &[&str] = &[
     "workload=leader&scenario=normal&lease=100",
     "library=shedlock&lease=30&work=29.5&starts=0,30.2&scenario=custom&faults=partition:A-service:0.001:0.8",
     "library=redis-py&lease=5&scenario=custom&faults=stop:A:0.001",
+    "library=redisson&scenario=revoke",
+    "library=redis-py&scenario=outage",
 ];
 
 /// Returns the [`WRITTEN`] runs, and one for each service, workload, scenario and entry of [`SETTINGS`].
@@ -295,7 +297,7 @@ claims! {
         longer_lease(),
         with(no_faults, keeps_lock_longer),
     ],
-    S::LockEnd(_, Expired { cause: GivenUp, .. }) => [with(no_faults, is_kept)],
+    S::LockEnd(_, Expired { cause: GivenUp | ReplacedSession, .. }) => [with(no_faults, is_kept)],
     S::LockEnd(_, Expired { cause: SlowRenewal, .. }) => [
         longer_lease(),
         with(|params| params.interval = Some(seconds(1)), keeps_lock_longer),
@@ -337,7 +339,7 @@ claims! {
         longer_lease(),
         with(|params| params.shutdown = ShutdownMode::Release, ends_sooner).hits(10),
     ],
-    S::LockEnd(_, Expired { cause: ReleaseLost { .. }, .. }) => [
+    S::LockEnd(_, Expired { cause: ReleaseLost(_), .. }) => [
         longer_lease().hits(50),
         with(no_faults, is_kept),
     ],
@@ -454,6 +456,7 @@ claims! {
         with(|params| params.lease = seconds(5), shortens_wait)
             .only(|run| !run.workload().is_leader()).hits(3),
     ],
+    kept!(P::ReleaseLost(_)) => [with(no_faults, ends_sooner)],
     S::LockKept(_, P::NoExpiry) => [
         with(shorter_lease, is_lost)
             .only(|run| run.params().scenario == Scenario::Pause),
@@ -472,6 +475,9 @@ claims! {
     S::Rival(_, Rival::Takeover(Takeover { delay: Some(TakeoverDelay::Polling), .. })) => [
         with(|params| params.retry = millis(50), shortens_wait)
             .only(|run| run.params().has_option(ServiceOption::Retry)).hits(5),
+    ],
+    S::Rival(_, Rival::Takeover(Takeover { delay: Some(TakeoverDelay::NoNotification), .. })) => [
+        with(shorter_lease, shortens_wait),
     ],
     S::Rival(_, Rival::Takeover(Takeover { delay: Some(TakeoverDelay::Outage { .. }), .. })) => [
         with(no_faults, shortens_wait)
@@ -559,7 +565,7 @@ claims! {
     )) => [
         inherent("it is luck, and no mechanism"),
     ],
-    S::Ending(_, Ending::Abort { reason: StopReason::RenewalDeadline, has_lock: true, .. }) => [
+    S::Ending(_, Ending::Abort { reason: StopReason::RenewalDeadline | StopReason::HungRenewal, has_lock: true, .. }) => [
         with(
             |params| params.deadline = Some(seconds(6)),
             |trial| trial.changed.first_attempt(A).hold_ended_at > trial.at,

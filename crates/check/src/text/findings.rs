@@ -7,7 +7,7 @@ use locksim_params::library::NoteTopic;
 use locksim_params::library::syntax::Unmodeled;
 use locksim_params::{Keyword, Params, Resolved, ranges, schema};
 use locksim_view::Resource;
-use locksim_view::text::library::{child_process_caveat, validation_error};
+use locksim_view::text::library::{child_process_caveat, renewer_name, validation_error};
 use locksim_view::text::limits::{format_exact_nowrap, outage_condition, round_down, round_up};
 use locksim_view::text::{backend_name, capitalize};
 use serde::{Deserialize, Serialize};
@@ -287,7 +287,10 @@ impl Context<'_> {
             ),
             FindingId::HungHolder if self.is_leader() => wording(
                 "a hung leader keeps the lock",
-                "Its library keeps renewing the lease. Add a health check that restarts the leader.",
+                format!(
+                    "Its {} keeps renewing the lease. Add a health check that restarts the leader.",
+                    renewer_name(self.params)
+                ),
             ),
             FindingId::HungHolder => wording(
                 "work that hangs keeps the lock",

@@ -3,7 +3,7 @@
 use locksim_model::{Duration, ServiceKind, Setup};
 
 use super::settings::Rule;
-use super::{Field, LibraryId, LibrarySpec, NoteTopic, Relation};
+use super::{Field, LibraryId, LibrarySpec, NoteTopic, Relation, Renewer};
 use crate::{Key, Keyword, Params, Query};
 
 impl LibraryId {
@@ -68,6 +68,20 @@ impl Params {
     pub fn notes_on(&self, topic: NoteTopic) -> impl Iterator<Item = &'static str> + use<> {
         let notes = self.library().map_or(&[][..], |it| it.notes);
         notes.iter().filter(move |it| it.topic == topic).map(|it| it.text)
+    }
+
+    /// Returns the code that renews the lease, if any does. A Redis lock without a library is
+    /// written by hand.
+    pub fn renewer(&self) -> Renewer {
+        use ServiceKind::*;
+        self.library().map_or_else(
+            || match self.service {
+                Redis | Redlock => Renewer::Application,
+                ShedLock => LibraryId::ShedLock.spec().renewer,
+                Etcd | ZooKeeper | Chubby | Kubernetes | Postgres | Consul => Renewer::Library,
+            },
+            |library| library.renewer,
+        )
     }
 
     /// Returns whether the client library never reports a lost lock, so that only the application can

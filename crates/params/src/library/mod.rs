@@ -35,7 +35,7 @@ pub use settings::Relation;
 pub use snippet::Snippet;
 pub use spec::{
     ExampleClient, Field, FieldCondition, Language, LibrarySpec, LogMessage, ManualRemedy, Note,
-    NoteTopic, Remedy, SymptomId, Unit, Variant,
+    NoteTopic, Remedy, Renewer, SymptomId, Unit, Variant,
 };
 
 use crate::Keyword;

@@ -25,6 +25,8 @@ pub struct LibrarySpec {
     pub behavior: &'static str,
     /// The lock service that the library uses.
     pub service: ServiceKind,
+    /// The code that renews the lease, in a run with renewals.
+    pub renewer: Renewer,
     /// The library's default settings, as pairs of a URL parameter and its value. Published URLs
     /// omit default values, so changing a default would change their meaning.
     pub(super) defaults: &'static [(&'static Key, &'static str)],
@@ -62,6 +64,17 @@ impl PartialEq for LibrarySpec {
 }
 
 impl Eq for LibrarySpec {}
+
+/// The code that renews a holder's lease.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Renewer {
+    /// The library, in the background.
+    Library,
+    /// An optional part of the library, which has this name.
+    Component(&'static str),
+    /// The user's own code, because the library at most has a method that renews once.
+    Application,
+}
 
 /// One setting of a library.
 #[derive(Debug)]

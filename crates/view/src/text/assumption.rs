@@ -48,6 +48,9 @@ fn wording(assumption: Assumption) -> String {
         Assumption::OwnRetryLoop => {
             "a client’s own code retries the lock, because ShedLock never waits."
         }
+        Assumption::SchedulerLock => {
+            "the lock is that of Laravel’s scheduler, which releases it without checking its owner. It is not Cache::lock(), which does check. For that, use service=redis."
+        }
         Assumption::ZeroLockDelay => {
             "the session gets a lock-delay of 0. Consul’s Go client does not send a zero, so the server would use 15 s."
         }

@@ -1,7 +1,7 @@
 //! Text for a client library's configuration, validation errors and log messages.
 
 use locksim_model::{FaultKind, ServiceKind};
-use locksim_params::library::{LibraryId, Relation, RuleViolation};
+use locksim_params::library::{LibraryId, Relation, Renewer, RuleViolation};
 use locksim_params::{Params, Resolved};
 
 use super::assumption::PATRONI_CAVEAT;
@@ -18,6 +18,15 @@ pub struct LibraryConfig {
     pub provenance: String,
     /// Whether `text` is tested code rather than a list of settings.
     pub is_code: bool,
+}
+
+/// Returns what renews a holder's lease, as in "A’s *library*".
+pub fn renewer_name(params: &Params) -> &'static str {
+    match params.renewer() {
+        Renewer::Library => "library",
+        Renewer::Component(name) => name,
+        Renewer::Application => "own code",
+    }
 }
 
 /// Returns a run's settings as configuration for its library, or `None` if no library is selected.

@@ -29,7 +29,7 @@ pub struct LogLine {
 /// Returns the step log of a run.
 pub fn step_log(run: &Run) -> Vec<LogLine> {
     let of_event = |event: &AnnotatedEvent| {
-        let text = describe_event(event, NarrationStyle::Log, run.setup())?;
+        let text = describe_event(event, NarrationStyle::Log, run)?;
         Some(LogLine {
             number: 0,
             at: event.at,

@@ -128,6 +128,12 @@ impl Holder<'_> {
         let (disruption, cause) = match failure {
             _ if has_stopped || !self.is_used() => self.abandonment(period, failure),
             _ if !renews => self.overrun(period),
+            // Only renewals of another session can extend the local lease beyond the server's.
+            _ if run.setup().client_rules.sessions().keeps_session
+                && !run.is_local_lease_expired(self.client, self.tenure.span.to) =>
+            {
+                (self.caused_by(failure), ExpiryCause::ReplacedSession)
+            }
             Some(fault) => {
                 // The service is back in time for a renewal, but the library has stopped sending them.
                 let recovery = fault.end_event.filter(|end| Some(*end) < self.end_event);
@@ -189,7 +195,7 @@ impl Holder<'_> {
         let (profile, noticed_at) = (self.run.setup().profile(), self.tenure.span.to);
         let has_stopped = matches!(
             cause,
-            ExpiryCause::Dead | ExpiryCause::NotReleased | ExpiryCause::ReleaseLost { .. }
+            ExpiryCause::Dead | ExpiryCause::NotReleased | ExpiryCause::ReleaseLost(_)
         );
         let is_plain =
             period.restarted_by.or(end.outage).is_none() && !profile.is_timed_by_waiters();
@@ -200,7 +206,7 @@ impl Holder<'_> {
             (noticed_at.since(period.lease.from), noticed_at.since(self.attempt.hold_ended_at));
         let lateness = noticed_at.since(period.until);
         if !profile.scan_period.is_zero() && lateness >= MIN_LATENESS && lateness * 20 > whole {
-            Some(ExpiryTiming::NoticedLate { expired_at: period.until, noticed_at })
+            Some(ExpiryTiming::NoticedLate)
         } else {
             let is_shorter = is_significant(whole.saturating_sub(remainder), whole);
             (is_shorter && self.run.workload().is_leader())
@@ -235,11 +241,7 @@ impl Holder<'_> {
                     ExpiryCause::Unused,
                 );
             }
-            (Some(_), _) => {
-                let mut releases = self.run.failed_messages(attempt, MessageTopic::Release);
-                let is_retried = releases.any(|streak| streak.first < streak.last);
-                (lost_release, ExpiryCause::ReleaseLost { is_retried })
-            }
+            (Some(_), _) => (lost_release, ExpiryCause::ReleaseLost(self.release_retries())),
             _ if let Some(partition) = failure.filter(|observed| {
                 observed.fault.kind == FaultKind::Partition
                     && observed.span.contains(self.tenure.span.to)

@@ -10,7 +10,7 @@ use locksim_model::{
     ClientId, Duration, EventKind, FaultKind, RenewalPolicy, RunEndReason, Target, Time,
 };
 
-use super::step::{Disruption, LockEnd, Progress, Step, StepKind};
+use super::step::{Disruption, LockEnd, Progress, ReleaseRetries, Step, StepKind};
 use crate::diagnosis::Cause;
 use crate::run::{AcceptedWrite, ClientAttempt, NEVER, Run, Tenure};
 use crate::sort::CompactSort as _;
@@ -113,6 +113,22 @@ impl<'a> Holder<'a> {
         streaks.map(|streak| self.fault(streak.fault)).max_by_key(|fault| {
             (fault.span.to.min(self.tenure.span.to), std::cmp::Reverse(fault.event))
         })
+    }
+
+    /// Returns what becomes of the retries of the holder's release, whose first try has failed.
+    fn release_retries(&self) -> ReleaseRetries {
+        let mut retries = self.run.trace.causes.release_retries.iter();
+        let own = (self.client, self.attempt.number);
+        match retries.find(|retry| (retry.client, retry.attempt) == own) {
+            None => ReleaseRetries::None,
+            Some(retry)
+                if retry.at < self.tenure.span.to
+                    && self.obstacle(MessageTopic::Release, retry.at).is_some() =>
+            {
+                ReleaseRetries::Failed
+            }
+            Some(_) => ReleaseRetries::TooLate,
+        }
     }
 
     /// Returns whether `fault` keeps the holder from renewing, as opposed to hitting one message.

@@ -2,6 +2,7 @@
 
 use locksim_model::activity::Activity;
 use locksim_model::causes::ObservedFault;
+use locksim_model::event::MessageTopic;
 use locksim_model::protocol::Protocol;
 use locksim_model::service::LeaseClock;
 use locksim_model::{EventKind, FaultKind, RenewalPolicy, Target, Time};
@@ -106,6 +107,11 @@ impl Holder<'_> {
                     Protection::Keepalive
                 }
                 Protocol::Connection(_) => Protection::Connection,
+                _ if self.is_stuck()
+                    && self.obstacle(MessageTopic::Release, self.tenure.span.from).is_some() =>
+                {
+                    Protection::ReleaseLost(self.release_retries())
+                }
                 _ => Protection::NoExpiry,
             };
             return Some((shown, protection));

@@ -110,18 +110,32 @@ impl Notes<'_> {
         let all = finding.causes.iter().chain(conditions).copied();
         let (masked, causes) = all.partition(|cause| self.is_masked(*cause, finding));
         self.list.extend([Note::Causes(causes), Note::MaskedFaults(masked)]);
-        let faults: Vec<Cause> = run.setup().faults.iter().copied().map(Cause::Fault).collect();
-        let fails_anyway = || {
-            let setup = rerun_without(&run.resolved, &run.trace, &faults);
-            is_violated(finding.property, &Outcome::with_budget(&setup, self.builder.budget))
-        };
         // Missed jobs have a note of their own for this.
         let is_failure =
             self.builder.diagnosis.class.is_violation() && finding.property != Property::MissedJob;
-        self.list.extend(
-            (is_failure && !self.builder.faults.is_empty() && fails_anyway())
-                .then_some(Note::WithoutFaults(finding.property)),
-        );
+        if is_failure && !self.builder.faults.is_empty() {
+            self.list.extend(self.without_faults(finding.property));
+        }
+    }
+
+    /// Returns the note that `property` is violated without the faults too, if it is.
+    fn without_faults(&self, property: Property) -> Option<Note> {
+        let run = self.run;
+        let violation = |setting: Option<Cause>| {
+            let faults = run.setup().faults.iter().copied().map(Cause::Fault);
+            let setup =
+                rerun_without(&run.resolved, &run.trace, &Vec::from_iter(faults.chain(setting)));
+            Some(Outcome::with_budget(&setup, self.builder.budget))
+                .filter(|outcome| is_violated(property, outcome))
+        };
+        let outcome = violation(None)?;
+        let is_prolonged = run.setup().clients[ClientId::A].work > run.params().work;
+        Some(if is_prolonged && violation(Some(Cause::Setting(&schema::CLIENT_A))).is_none() {
+            let waiter = outcome.dropped.first().copied().filter(|_| property == Property::Stuck);
+            Note::LongWorkAlone { property, waiter }
+        } else {
+            Note::WithoutFaults(property)
+        })
     }
 
     /// Returns whether `cause` is a fault that never took effect, but would without the other causes.
@@ -270,12 +284,15 @@ impl Notes<'_> {
         // Beside a violation of safety, it does not matter what makes a failover slow.
         let is_unsafe = self.run.trace.outcome.is_unsafe();
         let faults: Vec<Cause> = downtime.faults.iter().copied().map(Cause::Fault).collect();
-        if let Headline::NoLeader(_) | Headline::NoProgress(_) = headline {
+        if let Headline::NoLeader(_) | Headline::LateCandidate(..) | Headline::NoProgress(_) =
+            headline
+        {
             self.list.push(Note::Causes(faults.clone()));
         }
         self.list.push(Note::Downtime(DowntimeNote {
             tenure: downtime.last_tenure,
             is_without_leader: self.run.workload().is_leader(),
+            late_candidate: downtime.late_candidate,
             duration: Some(downtime.span.duration()),
             faults,
             causes: if is_unsafe { Vec::new() } else { downtime.causes.clone() },

@@ -337,6 +337,7 @@ impl KeyLock {
                     None => !all_replied && self.rules.retries_release,
                 };
                 if retries {
+                    context.report(Fact::ReleaseRetried(self.id));
                     self.start_round(Operation::Release, context);
                 }
                 (!retries).then_some(LockEvent::Released)

@@ -140,6 +140,9 @@ impl SessionLock {
 
     /// Releases the lock and closes the session.
     pub fn release(&mut self, context: &mut Context) {
+        if self.state == SessionState::Releasing {
+            context.report(Fact::ReleaseRetried(self.id));
+        }
         if let Some(timeout) = self.options.client_rules.sessions().release_timeout {
             self.release_deadline.get_or_insert(context.now + timeout);
         }

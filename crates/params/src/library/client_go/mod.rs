@@ -11,7 +11,7 @@ use locksim_model::{AbortPolicy, Duration, ServiceKind, Setup};
 use super::settings::{Relation, Rule, abort_on};
 use super::{
     ExampleClient, Field, Language, LibraryId, LibrarySpec, LogMessage, Note, NoteTopic, Remedy,
-    SymptomId, Unit, Variant,
+    Renewer, SymptomId, Unit, Variant,
 };
 use crate::schema::{DEADLINE, INTERVAL, LEASE, MANAGER, RELEASE, SHUTDOWN, STORAGE, WORKLOAD};
 use crate::{Params, ShutdownMode};
@@ -75,6 +75,7 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     source_url: "https://github.com/kubernetes/client-go/tree/master/tools/leaderelection",
     behavior: BEHAVIOR,
     service: ServiceKind::Kubernetes,
+    renewer: Renewer::Library,
     // These are the timing defaults of the core Kubernetes components.
     defaults: &[
         (&WORKLOAD, "leader"),

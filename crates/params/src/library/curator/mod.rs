@@ -16,7 +16,7 @@ use locksim_model::{AbortPolicy, ClientSetup, Duration, Service, ServiceKind, Se
 use super::settings::abort_on;
 use super::{
     ExampleClient, Field, FieldCondition, Language, LibraryId, LibrarySpec, LogMessage, Note,
-    NoteTopic, Remedy, SymptomId, Unit, Variant,
+    NoteTopic, Remedy, Renewer, SymptomId, Unit, Variant,
 };
 use crate::Params;
 use crate::schema::{ABORT, LEASE, MAX_SESSION, TICK};
@@ -91,6 +91,7 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     source_url: "https://github.com/apache/curator",
     behavior: BEHAVIOR,
     service: ServiceKind::ZooKeeper,
+    renewer: Renewer::Library,
     defaults: &[(&LEASE, "60"), (&ABORT, "on")],
     configure: |params, setup| Settings::from_params(params).configure(setup),
     rules: |_| Vec::new(),

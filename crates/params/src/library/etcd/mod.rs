@@ -18,7 +18,7 @@ use locksim_model::{AbortPolicy, Duration, Service, ServiceKind, Setup};
 use super::settings::abort_on;
 use super::{
     ExampleClient, Field, FieldCondition, Language, LibraryId, LibrarySpec, LogMessage, Remedy,
-    SymptomId, Unit, Variant,
+    Renewer, SymptomId, Unit, Variant,
 };
 use crate::Params;
 use crate::schema::{LEASE, RECHECK};
@@ -76,6 +76,7 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     source_url: "https://github.com/etcd-io/etcd/tree/main/client/v3/concurrency",
     behavior: BEHAVIOR,
     service: ServiceKind::Etcd,
+    renewer: Renewer::Library,
     defaults: &[(&LEASE, "60")],
     configure: |params, setup| Settings::from_params(params).configure(setup),
     rules: |_| Vec::new(),

@@ -10,7 +10,7 @@ pub(super) mod syntax;
 use locksim_model::protocol::{CleanupPolicy, ClientRules, KeyClientRules, Transport};
 use locksim_model::{Duration, Service, ServiceKind, Setup};
 
-use super::{Field, LibraryId, LibrarySpec, Note, NoteTopic, Remedy, Unit};
+use super::{Field, LibraryId, LibrarySpec, Note, NoteTopic, Remedy, Renewer, Unit};
 use crate::Params;
 use crate::schema::{LEASE, ONCE, RELEASE, WORKLOAD};
 
@@ -56,6 +56,7 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     source_url: "https://github.com/laravel/framework/tree/13.x/src/Illuminate/Console/Scheduling",
     behavior: BEHAVIOR,
     service: ServiceKind::Redis,
+    renewer: Renewer::Application,
     defaults: &[(&WORKLOAD, "cron"), (&LEASE, "24h"), (&RELEASE, "naive")],
     configure: |params, setup| Settings::from_params(params).configure(setup),
     rules: |_| Vec::new(),

@@ -20,7 +20,7 @@ use locksim_model::{AbortPolicy, Duration, Service, ServiceKind, Setup};
 use super::settings::{Relation, Rule, abort_on};
 use super::{
     ExampleClient, Field, FieldCondition, Language, LibraryId, LibrarySpec, LogMessage, Note,
-    NoteTopic, Remedy, SymptomId, Unit, Variant,
+    NoteTopic, Remedy, Renewer, SymptomId, Unit, Variant,
 };
 use crate::Params;
 use crate::schema::{LEASE, NODES, RENEW, RENEW_THRESHOLD, RETRY, TRIES};
@@ -123,6 +123,7 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     source_url: "https://github.com/mike-marcacci/node-redlock",
     behavior: BEHAVIOR,
     service: ServiceKind::Redlock,
+    renewer: Renewer::Library,
     // The library has no default for `duration`, so the simulator's default lease is used.
     defaults: &[(&LEASE, "5"), (&TRIES, "11"), (&RETRY, "200"), (&NODES, "1")],
     configure: |params, setup| Settings::from_params(params).configure(setup),

@@ -22,7 +22,7 @@ use locksim_model::{AbortPolicy, Duration, ServiceKind, Setup};
 use super::settings::{Relation, Rule, abort_on};
 use super::{
     ExampleClient, Field, Language, LibraryId, LibrarySpec, LogMessage, ManualRemedy, Note,
-    NoteTopic, Remedy, SymptomId, Unit, Variant,
+    NoteTopic, Remedy, Renewer, SymptomId, Unit, Variant,
 };
 use crate::Params;
 use crate::schema::{DEADLINE, INTERVAL, LEASE, RETRY_WORK, STORAGE, WORKLOAD};
@@ -138,6 +138,7 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     source_url: "https://github.com/patroni/patroni",
     behavior: BEHAVIOR,
     service: ServiceKind::Etcd,
+    renewer: Renewer::Library,
     defaults: &[
         (&WORKLOAD, "leader"),
         (&LEASE, "30"),

@@ -16,7 +16,7 @@ use locksim_model::{AbortPolicy, ClientId, Duration, RenewalPolicy, Service, Ser
 use super::settings::abort_on;
 use super::{
     ExampleClient, Field, FieldCondition, Language, LibraryId, LibrarySpec, LogMessage, Note,
-    NoteTopic, Remedy, SymptomId, Unit, Variant,
+    NoteTopic, Remedy, Renewer, SymptomId, Unit, Variant,
 };
 use crate::Params;
 use crate::schema::{LEASE, MAX_WAIT, RENEW, RETRY};
@@ -85,6 +85,7 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     source_url: "https://github.com/redis/redis-py/blob/master/redis/lock.py",
     behavior: BEHAVIOR,
     service: ServiceKind::Redis,
+    renewer: Renewer::Application,
     defaults: &[(&LEASE, "none"), (&RETRY, "100")],
     configure: |params, setup| Settings::from_params(params).configure(setup),
     rules: |_| Vec::new(),

@@ -18,7 +18,7 @@ use locksim_model::{AbortPolicy, ClientSetup, Duration, ServiceKind, Setup};
 
 use super::{
     ExampleClient, Field, FieldCondition, Language, LibraryId, LibrarySpec, LogMessage, Note,
-    NoteTopic, Remedy, SymptomId, Unit, Variant,
+    NoteTopic, Remedy, Renewer, SymptomId, Unit, Variant,
 };
 use crate::Params;
 use crate::schema::{LEASE, MAX_WAIT, RENEW};
@@ -99,6 +99,7 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     source_url: "https://github.com/redisson/redisson",
     behavior: BEHAVIOR,
     service: ServiceKind::Redis,
+    renewer: Renewer::Library,
     defaults: &[(&LEASE, "30"), (&RENEW, "on")],
     configure: |params, setup| Settings::from_params(params).configure(setup),
     rules: |_| Vec::new(),

@@ -14,7 +14,7 @@ use locksim_model::{AbortPolicy, Duration, Service, ServiceKind, Setup};
 use super::settings::abort_on;
 use super::{
     ExampleClient, Field, FieldCondition, Language, LibraryId, LibrarySpec, LogMessage, Remedy,
-    SymptomId, Unit, Variant,
+    Renewer, SymptomId, Unit, Variant,
 };
 use crate::Params;
 use crate::schema::{LEASE, NODES, RENEW, RETRY, TRIES};
@@ -82,6 +82,7 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     source_url: "https://github.com/go-redsync/redsync",
     behavior: BEHAVIOR,
     service: ServiceKind::Redlock,
+    renewer: Renewer::Application,
     defaults: &[(&LEASE, "8"), (&TRIES, "32"), (&RETRY, "150"), (&NODES, "1")],
     configure: |params, setup| Settings::from_params(params).configure(setup),
     rules: |_| Vec::new(),

@@ -14,7 +14,7 @@ use locksim_model::{Duration, Service, ServiceKind, Setup, Workload};
 use super::settings::{Relation, Rule};
 use super::{
     ExampleClient, Field, FieldCondition, Language, LibraryId, LibrarySpec, LogMessage, Remedy,
-    SymptomId, Unit, Variant,
+    Renewer, SymptomId, Unit, Variant,
 };
 use crate::Params;
 use crate::schema::{DB_TIME, EVERY, HOLD, LEASE, RENEW, SCHEDULE, WORKLOAD};
@@ -91,6 +91,7 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     source_url: "https://github.com/lukas-krecan/ShedLock",
     behavior: BEHAVIOR,
     service: ServiceKind::ShedLock,
+    renewer: Renewer::Component("KeepAliveLockProvider"),
     defaults: &[(&WORKLOAD, "cron"), (&LEASE, "10m"), (&EVERY, "1h")],
     configure: |params, setup| Settings::from_params(params).configure(setup),
     rules: |params| Settings::from_params(params).rules(),

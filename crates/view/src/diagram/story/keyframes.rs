@@ -36,7 +36,7 @@ pub fn select_keyframes(run: &Run) -> Vec<Keyframe> {
     // events those are, so the client view describes every step instead.
     let style = if run.is_client_view { NarrationStyle::Log } else { NarrationStyle::Caption };
     for annotated in annotate(run) {
-        let Some(caption) = describe_event(&annotated, style, run.setup()) else { continue };
+        let Some(caption) = describe_event(&annotated, style, run) else { continue };
         let is_full = keyframes.len() >= MAX_KEYFRAMES
             && Some(annotated.event) != violation
             && !matches!(annotated.annotation, Annotation::WorkOverlap(_));

@@ -26,7 +26,7 @@ impl Narrator<'_> {
             FaultAnnotation::ReleaseFailed { keeps_lock } => {
                 let result = match keeps_lock {
                     true if self.setup.profile().has_lease() => {
-                        "Its library keeps renewing the lease."
+                        &format!("Its {} keeps renewing the lease.", self.renewer)
                     }
                     true => "Its connection still holds the lock.",
                     false => "It is not retried.",

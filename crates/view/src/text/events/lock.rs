@@ -183,9 +183,9 @@ impl Narrator<'_> {
                 "No renewal has succeeded for a whole lease, so {me}’s lock counts as lost.{ignored}"
             )
         } else if assumed {
-            format!("{me}’s library times out and assumes the lock is lost.{ignored}")
+            format!("{me}’s {} times out and assumes the lock is lost.{ignored}", self.renewer)
         } else if !handled {
-            format!("{me}’s library learns that the lock is lost.{ignored}")
+            format!("{me}’s {} learns that the lock is lost.{ignored}", self.renewer)
         } else if self.setup.profile().is_timed_by_waiters() {
             format!("{me}’s library does not report the lost lock until its deadline passes.")
         } else {

@@ -140,7 +140,8 @@ impl Narrator<'_> {
             }
             GrantKind::RecreatedByRenewal if self.setup.profile().is_timed_by_waiters() => {
                 format!(
-                    "{client}’s library reacquires the lock, and {client} never learns that it was lost."
+                    "{client}’s {} reacquires the lock, and {client} never learns that it was lost.",
+                    self.renewer
                 )
             }
             GrantKind::RecreatedByRenewal => {
@@ -166,7 +167,7 @@ impl Narrator<'_> {
                 format!("{} grants {id} the lock, but the reply is {fate}.", self.service_text.name)
             }
             GrantEffect::Reacquired => {
-                format!("{id}’s library reacquires the lock without telling {id}.")
+                format!("{id}’s {} reacquires the lock without telling {id}.", self.renewer)
             }
             GrantEffect::WorkStarted { period: Some(period), is_duplicate_job: true, .. } => {
                 format!("Client {id} finds the lock free and also starts job {period}.")

@@ -161,14 +161,11 @@ pub fn drag_hint(meaning: Option<PauseMeaning>) -> LabelVariants {
     specific.into_iter().chain(label_variants(["drag to change", "drag"])).collect()
 }
 
-/// Labels a client whose work hangs.
-pub fn hung_client(renews: bool) -> LabelVariants {
-    match renews {
-        true => {
-            label_variants(["hangs, but its library keeps renewing", "hangs, but renews", "hangs"])
-        }
-        false => label_variants(["hangs"]),
-    }
+/// Labels a client whose work hangs, and whose `renewer` keeps renewing, if it has one.
+pub fn hung_client(renewer: Option<&str>) -> LabelVariants {
+    let renewal = renewer
+        .map(|name| [format!("hangs, but its {name} keeps renewing"), "hangs, but renews".into()]);
+    renewal.into_iter().flatten().chain(["hangs".into()]).collect()
 }
 
 /// Labels an interval of downtime.
@@ -235,13 +232,10 @@ pub fn bubble_text(kind: BubbleKind) -> &'static [&'static str] {
     }
 }
 
-/// Labels a client whose library keeps holding the lock after a failed release.
-pub fn leaked_lock() -> LabelVariants {
-    label_variants([
-        "release failed, so its library keeps the lock",
-        "release failed",
-        "no release",
-    ])
+/// Labels a client whose `renewer` keeps holding the lock after a failed release.
+pub fn leaked_lock(renewer: &str) -> LabelVariants {
+    let full = format!("release failed, so its {renewer} keeps the lock");
+    vec![full, "release failed".into(), "no release".into()]
 }
 
 /// Labels a successful check of the lock before a write.

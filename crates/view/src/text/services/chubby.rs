@@ -18,7 +18,6 @@ pub static TEXT: ServiceText = ServiceText {
         failover: "Chubby loses its master",
         replication: "a majority of Chubby’s replicas stored the lock before granting it",
         late_expiry: None,
-        renewer: "library",
         until_expiry: "and waits",
         expiry: super::lease_expires,
     },

@@ -23,7 +23,6 @@ pub static TEXT: ServiceText = ServiceText {
         failover: "Consul loses its leader",
         replication: "a majority of Consul’s servers stored the lock before granting it",
         late_expiry: Some("Consul keeps the lock for twice the lease"),
-        renewer: "library",
         until_expiry: "and waits",
         expiry: |lease| {
             format!("the lock expires after {}, twice the lease", format_exact(lease * 2))

@@ -20,7 +20,6 @@ pub static TEXT: ServiceText = ServiceText {
         failover: "etcd loses its leader",
         replication: "a majority of etcd’s servers stored the lock before granting it",
         late_expiry: Some("etcd checks leases only every half second"),
-        renewer: "library",
         until_expiry: "and waits",
         expiry: super::lease_expires,
     },

@@ -21,7 +21,6 @@ pub static TEXT: ServiceText = ServiceText {
         failover: "the etcd cluster behind Kubernetes loses its leader",
         replication: "a majority of etcd’s servers stored the Lease before the API server replied",
         late_expiry: Some("no other client has taken it over yet"),
-        renewer: "library",
         until_expiry: "and waits",
         expiry: |lease| format!("the Lease goes unchanged for {}", format_exact(lease)),
     },

@@ -62,8 +62,6 @@ pub struct MechanismText {
     pub replication: &'static str,
     /// Why a lock can outlive its lease. `None` if only latency lets it.
     pub late_expiry: Option<&'static str>,
-    /// What renews a lease in the background, as in "A’s *library*".
-    pub renewer: &'static str,
     /// What becomes of a dead holder's lock until it expires, after "cannot tell a dead client from a slow one".
     pub until_expiry: &'static str,
     /// Says that a lock with the given lease expires.

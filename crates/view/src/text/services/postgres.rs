@@ -18,7 +18,6 @@ pub static TEXT: ServiceText = ServiceText {
         failover: "the PostgreSQL primary fails over to its replica",
         replication: "advisory locks are not replicated",
         late_expiry: None,
-        renewer: "library",
         until_expiry: "and waits",
         expiry: super::lease_expires,
     },

@@ -18,7 +18,6 @@ pub static TEXT: ServiceText = ServiceText {
         failover: "the Redis primary fails over to its replica",
         replication: "Redis replicates asynchronously",
         late_expiry: None,
-        renewer: "library",
         until_expiry: "and waits",
         expiry: super::lease_expires,
     },

@@ -18,7 +18,6 @@ pub static TEXT: ServiceText = ServiceText {
         failover: "a Redis server restarts",
         replication: "Redlock’s servers do not replicate",
         late_expiry: None,
-        renewer: "library",
         until_expiry: "and waits",
         expiry: super::lease_expires,
     },

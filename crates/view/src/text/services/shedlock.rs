@@ -21,7 +21,6 @@ pub static TEXT: ServiceText = ServiceText {
         failover: "the database fails over to its replica",
         replication: "the database replicates asynchronously",
         late_expiry: None,
-        renewer: "KeepAliveLockProvider",
         until_expiry: "so the row stays locked",
         expiry: super::lease_expires,
     },

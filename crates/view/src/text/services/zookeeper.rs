@@ -21,7 +21,6 @@ pub static TEXT: ServiceText = ServiceText {
         failover: "ZooKeeper loses its leader",
         replication: "a majority of ZooKeeper’s servers stored the lock before granting it",
         late_expiry: Some("ZooKeeper checks leases only at fixed ticks"),
-        renewer: "library",
         until_expiry: "and waits",
         expiry: super::lease_expires,
     },

@@ -1,11 +1,12 @@
 //! The step that says why a lease expires. Its text still needs an initial capital and a final period.
 
-use locksim_analysis::explanation::{ExpiryCause, ExpiryTimer, ExpiryTiming};
+use locksim_analysis::explanation::{ExpiryCause, ExpiryTimer, ExpiryTiming, ReleaseRetries};
 use locksim_model::protocol::RenewalRetry;
-use locksim_model::{ClientId, FaultKind, Time};
+use locksim_model::{ClientId, FaultKind};
 
 use super::VerdictWriter;
 use crate::text::faults::fault_noun;
+use crate::text::names::sentence_case;
 use crate::text::phrases::{format_approx, format_duration, spell_number};
 
 impl VerdictWriter<'_> {
@@ -30,6 +31,7 @@ impl VerdictWriter<'_> {
             self.run.workload().is_scheduled() && self.run.trace.outcome.missed == 0;
         let step = match (cause, timer.restarted_by.map(fault_noun), timer.waiter) {
             (FaultPlusWork { .. } | LateGrant { .. }, ..) => reason,
+            (ReplacedSession, ..) => format!("{reason}, whose {lease} lease expires"),
             (_, Some(fault), Some(waiter)) => format!(
                 "{reason}. Client {waiter} sees the last renewal only after the {fault}, and counts {lease} from then"
             ),
@@ -39,7 +41,7 @@ impl VerdictWriter<'_> {
             (Dead | Silenced(FaultKind::Pause | FaultKind::Partition), _, Some(waiter)) => format!(
                 "no server expires a Lease, but {waiter} sees it unchanged for {lease}, and may then take it over"
             ),
-            (ReleaseLost { .. }, ..) if runs_next_job => {
+            (ReleaseLost(_), ..) if runs_next_job => {
                 let next = if timer.is_in_outage {
                     "The outage ends before the next job is due"
                 } else {
@@ -47,10 +49,10 @@ impl VerdictWriter<'_> {
                 };
                 format!("{reason}, so the lock stays held until {expires}. {next}")
             }
-            (ReleaseLost { .. }, ..) if timer.is_in_outage => {
+            (ReleaseLost(_), ..) if timer.is_in_outage => {
                 format!("{reason}, and the {lease} lease expires during the outage")
             }
-            (ReleaseLost { .. }, ..) => format!("{reason}, so the lock stays held until {expires}"),
+            (ReleaseLost(_), ..) => format!("{reason}, so the lock stays held until {expires}"),
             (NoReleaseOnCancel, ..) => format!("{reason}. The lock stays held until {expires}"),
             (Silenced(_), ..)
                 if timer.is_in_outage && self.setup.profile().is_timed_by_waiters() =>
@@ -74,7 +76,6 @@ impl VerdictWriter<'_> {
                 ..,
             ) => format!("{reason}, so {expires}"),
         };
-        let instant = |at: Time| format_approx(at.since(Time::ZERO));
         match timer.timing {
             None => step,
             Some(ExpiryTiming::Remainder(time)) => format!(
@@ -82,11 +83,9 @@ impl VerdictWriter<'_> {
                 format_approx(time),
                 self.service.backend
             ),
-            Some(ExpiryTiming::NoticedLate { expired_at, noticed_at }) => format!(
-                "{step}. That is at {}, but {}, and notices at {}",
-                instant(expired_at),
-                mechanisms.late_expiry.unwrap_or_default(),
-                instant(noticed_at)
+            Some(ExpiryTiming::NoticedLate) => format!(
+                "{step}. {}, so it notices at its next check",
+                sentence_case(mechanisms.late_expiry.unwrap_or_default())
             ),
         }
     }
@@ -94,7 +93,7 @@ impl VerdictWriter<'_> {
     /// Says why the holder neither renews nor releases its lock.
     fn lapse(&self, holder: ClientId, cause: ExpiryCause, timer: ExpiryTimer) -> String {
         use ExpiryCause::*;
-        let service = self.service.name;
+        let (service, renewer) = (self.service.name, self.renewer);
         match cause {
             Silenced(FaultKind::Pause) => {
                 format!("{service} cannot tell a paused client from a dead one")
@@ -115,17 +114,20 @@ impl VerdictWriter<'_> {
                 fault_noun(kind)
             ),
             NoRetry(_) if self.setup.client_rules.keys().renewal_retry == RenewalRetry::Never => {
-                format!(
-                    "{holder}’s {} never retries a failed renewal",
-                    self.service.mechanisms.renewer
-                )
+                format!("{holder}’s {renewer} never retries a failed renewal")
             }
             NoRetry(kind) => {
-                format!("after the {}, {holder}’s library does not renew in time", fault_noun(kind))
+                format!(
+                    "after the {}, {holder}’s {renewer} does not renew in time",
+                    fault_noun(kind)
+                )
             }
             GivenUp => {
-                format!("{holder}’s library has given up on the lock and no longer renews it")
+                format!("{holder}’s {renewer} has given up on the lock and no longer renews it")
             }
+            ReplacedSession => format!(
+                "{holder}’s library has started a new session and renews only that, but the znode belongs to the old one"
+            ),
             SlowRenewal => format!("{holder}’s next renewal would come too late"),
             NotRenewed => format!("nothing renews the lock, and {holder} is not done"),
             FaultPlusWork { kind, rest, could_renew } => format!(
@@ -152,10 +154,7 @@ impl VerdictWriter<'_> {
             NoReleaseOnCancel => format!(
                 "{holder} does not release the lock, because ReleaseOnCancel is off by default"
             ),
-            ReleaseLost { is_retried: true } => format!("{holder}’s release fails despite retries"),
-            ReleaseLost { is_retried: false } => {
-                format!("{holder} does not retry its failed release")
-            }
+            ReleaseLost(retries) => lost_release(holder, retries),
             SlowRelease => format!("{holder} has stopped working, but its release has not arrived"),
             MinimumHold => format!(
                 "{holder} defers its release for a minimum hold of {}",
@@ -163,5 +162,14 @@ impl VerdictWriter<'_> {
             ),
             Unused => format!("{holder} does not learn in time that it has the lock"),
         }
+    }
+}
+
+/// Says that a release has failed, and whether its holder tries again.
+pub(super) fn lost_release(holder: ClientId, retries: ReleaseRetries) -> String {
+    match retries {
+        ReleaseRetries::None => format!("{holder} does not retry its failed release"),
+        ReleaseRetries::Failed => format!("{holder}’s release fails despite retries"),
+        ReleaseRetries::TooLate => format!("{holder} retries its failed release too late"),
     }
 }

@@ -31,7 +31,9 @@ impl VerdictWriter<'_> {
             }
             (Some(Tone::Luck), _) => ", and only luck prevents a lost write",
             (Some(Tone::Safe), LateWrite(_)) => ", but nobody else could have run the job",
-            (Some(Tone::Safe), NoLeader(_) | NoProgress(_)) => ", but nothing is lost",
+            (Some(Tone::Safe), NoLeader(_) | LateCandidate(..) | NoProgress(_)) => {
+                ", but nothing is lost"
+            }
             (None, Unknown) | (Some(Tone::Safe | Tone::Failure), _) => "",
             (None, _) => ", but a real client would time out",
         };
@@ -135,6 +137,9 @@ impl VerdictWriter<'_> {
                 format!("{} down {when}", clients_do(clients, "step"))
             }
             Headline::NoLeader(time) => format!("No leader for {}", format_approx(*time)),
+            Headline::LateCandidate(client, time) => {
+                format!("Client {client} waits for {} without a leader", format_approx(*time))
+            }
             Headline::NoProgress(time) => format!("No progress for {}", format_approx(*time)),
             Headline::LeaderChanges(client) => format!("Client {client} takes over"),
             Headline::LeaderRemains(client) => format!("Client {client} remains leader"),

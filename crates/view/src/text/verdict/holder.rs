@@ -1,13 +1,16 @@
 //! The steps that say what happens to a holder, and why its lock ends or survives. Each function
 //! returns text that still needs its initial capital and its final period.
 
-use locksim_analysis::explanation::{Disruption, Leeway, LockEnd, Progress, Protection};
+use locksim_analysis::explanation::{
+    Disruption, Leeway, LockEnd, Progress, Protection, ReleaseRetries,
+};
 use locksim_analysis::run::NEVER;
 use locksim_model::causes::ObservedFault;
 use locksim_model::protocol::Protocol;
 
 use locksim_model::{ClientId, Extent, FaultKind, OutageMode, Target};
 
+use super::expiry::lost_release;
 use super::{VerdictWriter, sentence};
 use crate::text::faults::{fault_clause, fault_noun, message_name};
 use crate::text::names::{format_thousands, nowrap_duration, server_name};
@@ -344,10 +347,8 @@ impl VerdictWriter<'_> {
         format!(
             "{}, so nobody else can ever acquire it",
             match protection {
-                Protection::Renewal => format!(
-                    "{holder}’s {} keeps renewing the lock in the background",
-                    self.service.mechanisms.renewer
-                ),
+                Protection::Renewal =>
+                    format!("{holder}’s {} keeps renewing the lock in the background", self.renewer),
                 _ => self.protection(holder, protection),
             }
         )
@@ -381,7 +382,7 @@ impl VerdictWriter<'_> {
             Protection::RenewalDuring(kind) => format!(
                 "the {} does not stop {holder}’s {} from renewing the lease in the background",
                 fault_noun(kind),
-                mechanisms.renewer
+                self.renewer
             ),
             Protection::Keepalive => format!(
                 "an advisory lock has no lease. {backend} notices a silent client only through TCP keepalive, which takes {}",
@@ -389,14 +390,15 @@ impl VerdictWriter<'_> {
             ),
             Protection::Undisturbed => format!("nothing interrupts {holder}’s work"),
             Protection::DoneInTime { has_renewed } => {
-                let renewal = if has_renewed { ", which its library also renews" } else { "" };
-                format!("{holder} finishes its work within the {lease} lease{renewal}")
+                let renewal =
+                    has_renewed.then(|| format!(", which its {} also renews", self.renewer));
+                format!(
+                    "{holder} finishes its work within the {lease} lease{}",
+                    renewal.unwrap_or_default()
+                )
             }
             Protection::Renewal => {
-                format!(
-                    "{holder}’s {} renews the {lease} lease in the background",
-                    mechanisms.renewer
-                )
+                format!("{holder}’s {} renews the {lease} lease in the background", self.renewer)
             }
             Protection::NotRevoked { reason, .. } => {
                 match mechanisms.late_expiry.filter(|_| reason != Leeway::LaterStart) {
@@ -425,12 +427,21 @@ impl VerdictWriter<'_> {
                 format!("an advisory lock has no lease, and {holder}’s connection stays open")
             }
             Protection::Leaked => {
-                format!("{holder}’s library holds the lock for as long as {holder} is running")
+                format!(
+                    "{holder}’s {} holds the lock for as long as {holder} is running",
+                    self.renewer
+                )
             }
             Protection::Pool => {
                 "the lock stays with a pooled connection until the pool closes that".into()
             }
             Protection::NoExpiry => "the lock never expires".into(),
+            Protection::ReleaseLost(ReleaseRetries::None) => {
+                format!("{holder}’s only release is lost, and the lock never expires")
+            }
+            Protection::ReleaseLost(retries) => {
+                format!("{}, and the lock never expires", lost_release(holder, retries))
+            }
             Protection::MinimumHold => format!(
                 "{holder} finishes, but keeps the lock for a minimum hold of {}",
                 format_duration(self.setup.workload.min_hold())

@@ -13,6 +13,7 @@ use locksim_analysis::explanation::{Explanation, StepKind, Tone};
 use locksim_model::{Duration, Setup};
 use serde::{Deserialize, Serialize};
 
+use super::library::renewer_name;
 use super::names::{nowrap_duration, nowrap_units, sentence_case};
 use super::phrases::threshold_below;
 use super::precision::format_exact;
@@ -84,7 +85,8 @@ impl fmt::Display for Verdict {
 pub fn verdict(run: &Run, explanation: &Explanation) -> Verdict {
     let Explanation { diagnosis, tone, chain, notes, has_fencing_gap, .. } = explanation;
     let setup = run.setup();
-    let writer = VerdictWriter { run, setup, service: service_text(setup.service.kind()) };
+    let (service, renewer) = (service_text(setup.service.kind()), renewer_name(run.params()));
+    let writer = VerdictWriter { run, setup, service, renewer };
     let steps = chain.steps.iter().map(|step| VerdictStep {
         text: nowrap_units(&writer.step(&step.kind)),
         event: step.event,
@@ -140,6 +142,8 @@ struct VerdictWriter<'a> {
     run: &'a Run,
     setup: &'a Setup,
     service: &'static ServiceText,
+    /// What renews a lease, as in "A’s *library*".
+    renewer: &'static str,
 }
 
 impl VerdictWriter<'_> {

@@ -12,7 +12,7 @@ use locksim_params::{ClientABehavior, Key};
 use super::headline::clients_do;
 use super::{FENCING_GAP_NOTE, VerdictWriter, sentence};
 use crate::text::assumption::describe_assumption;
-use crate::text::faults::fault_clause;
+use crate::text::faults::{fault_clause, fault_noun};
 use crate::text::names::{join_with_and, property_clause, storage_check_predicate};
 use crate::text::phrases::{
     describe_rejection, format_approx, format_duration, format_times, spell_count, spell_number,
@@ -42,8 +42,9 @@ impl VerdictWriter<'_> {
                 self.headline(headline) + &reason
             }
             Note::WithoutFaults(Property::Stuck) => "even without a fault, some work is never done".into(),
-Note::WithoutFaults(property) => format!("even without a fault, {}", property_clause(*property)),
-Note::LockStuck(holder, protection) => self.lock_stuck(*holder, *protection),
+            Note::WithoutFaults(property) => format!("even without a fault, {}", property_clause(*property)),
+            Note::LongWorkAlone { property, waiter } => self.long_work_alone(*property, *waiter),
+            Note::LockStuck(holder, protection) => self.lock_stuck(*holder, *protection),
             Note::Overwrite { writer, victim } => {
                 format!("{writer} also overwrites a write from {victim}")
             }
@@ -54,7 +55,8 @@ Note::LockStuck(holder, protection) => self.lock_stuck(*holder, *protection),
             }
             Note::RecreatedKey(client) => format!("{client}’s renewal recreates its expired key"),
             Note::Reacquired(client) => format!(
-                "{client}’s library acquires the lock again, without telling {client} that it had lost the lock"
+                "{client}’s {} acquires the lock again, without telling {client} that it had lost the lock",
+                self.renewer
             ),
             Note::IgnoredDenial(client) => format!(
                 "{client}’s renewal is denied, but that does not stop {client}: its library keeps retrying, and reports no loss before the lease would have expired"
@@ -94,7 +96,7 @@ Note::LockStuck(holder, protection) => self.lock_stuck(*holder, *protection),
             Note::RecurringMisses => self.recurring_misses(),
             Note::MissedJobs(count) => format!("in total, {} jobs are missed", spell_count(*count)),
             Note::MissedInLockDelay(job) => format!("job {job} is missed although the lock has ended, because the lock-delay is {}", format_duration(self.setup.profile().lock_delay())),
-Note::LatchRule => "with Curator, a leader steps down as soon as it is disconnected, even with abort=off".into(),
+            Note::LatchRule => "with Curator, a leader steps down as soon as it is disconnected, even with abort=off".into(),
             Note::Stepdown { effect, is_partitioned } => stepdown_clause(*effect, *is_partitioned).into(),
             Note::NoCandidates => {
                 "a leader that steps down does not campaign again, so no candidate is left".into()
@@ -110,6 +112,23 @@ Note::LatchRule => "with Curator, a leader steps down as soon as it is disconnec
                 format_duration(self.run.trace.end.since(Time::ZERO))
             ),
         })
+    }
+
+    fn long_work_alone(&self, property: Property, waiter: Option<ClientId>) -> String {
+        let work = format_duration(self.setup.clients[ClientId::A].work);
+        let fault = match self.setup.faults[..] {
+            [only] => format!("the {}", fault_noun(only.kind)),
+            _ => "a fault".into(),
+        };
+        match waiter {
+            Some(waiter) => {
+                format!("A’s {work} of work outlast {waiter}’s attempts, even without {fault}")
+            }
+            None => format!(
+                "with A’s {work} of work, {}, even without {fault}",
+                property_clause(property)
+            ),
+        }
     }
 
     fn recurring_misses(&self) -> String {
@@ -190,11 +209,17 @@ Note::LatchRule => "with Curator, a leader steps down as soon as it is disconnec
                 format!("the lock-delay is {}", format_duration(profile.lock_delay()))
             }
             DowntimeCause::Polling => format!("waiters poll only {}", self.polling_interval()),
+            DowntimeCause::NoNotification => {
+                "a waiter that hears of no release sleeps until the lease would have expired".into()
+            }
         };
         let faults = faults.iter().map(|fault| self.causes(&[*fault]));
         let reasons: Vec<String> = faults.chain(causes.iter().map(describe)).collect();
-        let subject =
-            if self.run.workload().is_leader() { "there is no leader" } else { "no work is done" };
+        let subject = match downtime.late_candidate {
+            Some(client) => &format!("{client} waits without a leader"),
+            None if downtime.is_without_leader => "there is no leader",
+            None => "no work is done",
+        };
         let (reasons, partly) = (join_with_and(&reasons), if is_partial { "partly " } else { "" });
         match duration.map(format_approx) {
             None => format!("the wait is longer because {reasons}"),

@@ -254,7 +254,7 @@ impl VerdictWriter<'_> {
                         "{client}’s last request hangs until its timeout, {hang} after {backend} is back. Then {who}"
                     ),
                     (Some(hang), Some(sleep)) => format!(
-                        "{client}’s last request hangs until its timeout, {hang} after {backend} is back. Client {who} polls again {sleep} later. It"
+                        "{client}’s last request hangs until its timeout, {hang} after {backend} is back. Client {who} asks again {sleep} later. It"
                     ),
                 }
             }
@@ -265,6 +265,9 @@ impl VerdictWriter<'_> {
             (Some(TakeoverDelay::SuspendedLease), wait) => format!(
                 "{backend} expires no lease while it is down. {}",
                 sentence_case(&release(wait))
+            ),
+            (Some(TakeoverDelay::NoNotification), _) => format!(
+                "{who} waits for a message about {predecessor}’s release, but gets none. It asks again only when the lease would have expired. Then it"
             ),
             (Some(TakeoverDelay::Polling), None) => {
                 format!("{who} polls only {interval}. At its next poll, it")
@@ -338,8 +341,9 @@ impl VerdictWriter<'_> {
                 ),
             },
             Ending::Reacquires(at) => format!(
-                "{}no other client takes the lock, so {client}’s library acquires it again when it renews at {}, without telling {client}",
+                "{}no other client takes the lock, so {client}’s {} acquires it again when it renews at {}, without telling {client}",
                 self.by_luck(),
+                self.renewer,
                 format_duration(at.since(Time::ZERO))
             ),
             Ending::KeepsWorking { was_paused, until } => {
@@ -484,8 +488,12 @@ impl VerdictWriter<'_> {
                     if self.setup.profile().has_lease() { "renewal" } else { "check of the lock" };
                 format!("its next {request} misses its {} deadline", format_duration(deadline))
             }
-            (StopReason::RenewalDeadline | StopReason::Timeout, _) => {
-                "its library times out and assumes that the lock is lost".into()
+            (StopReason::HungRenewal, Some(deadline)) => format!(
+                "its next renewal is still hanging at its {} deadline, although the outage is over",
+                format_duration(deadline)
+            ),
+            (StopReason::RenewalDeadline | StopReason::HungRenewal | StopReason::Timeout, _) => {
+                format!("its {} times out and assumes that the lock is lost", self.renewer)
             }
             (StopReason::Notified, _) if self.setup.profile().notifies_holder() => {
                 format!("{backend} notifies it through its watch on the lock")

@@ -135,7 +135,9 @@ fn phrases_for(cause: Cause, run: &Run) -> Vec<String> {
             name::LEASE => {
                 &["s lease", "min lease", "h lease", "the lease", "never expires", "unchanged for"]
             }
-            name::RENEW => &["othing renews", "stops renewing", "keeps renewing", "library holds"],
+            name::RENEW => {
+                &["othing renews", "stops renewing", "keeps renewing", "holds the lock for as long"]
+            }
             name::POOL => &["pooled connection"],
             name::RELEASE => &["without checking its owner"],
             name::EXTEND => &["as its own", "recreates its"],
@@ -259,10 +261,13 @@ fn verdict_explains_failed_release() {
                 "service={service}&workload={workload}&renew=on&scenario=custom&faults=leak:A:0"
             );
             let verdict = verdict_text(&run_query(&query));
-            assert!(
-                verdict.contains("A’s release fails. A’s library holds the lock"),
-                "{query}: {verdict}"
-            );
+            let renewer = match *service {
+                "redis" | "redlock" => "own code",
+                "shedlock" => "KeepAliveLockProvider",
+                _ => "library",
+            };
+            let steps = format!("A’s release fails. A’s {renewer} holds the lock");
+            assert!(verdict.contains(&steps), "{query}: {verdict}");
         }
     }
 }

@@ -27,7 +27,7 @@ fn resume_event_has_log_text_and_caption() {
         let is_resume = |annotation: &Annotation| matches!(annotation, Annotation::Fault(_, FaultAnnotation::Resumed(it)) if *it == state);
         let event = annotate(&run).into_iter().find(|it| is_resume(&it.annotation)).expect(query);
         let texts = [NarrationStyle::Log, NarrationStyle::Caption]
-            .map(|style| describe_event(&event, style, run.setup()));
+            .map(|style| describe_event(&event, style, &run));
         assert_eq!(texts, ["Client A resumes.", caption].map(|it| Some(it.into())));
     }
 }

@@ -3,6 +3,7 @@
 //! A test that is only a query and phrases is a row in the folder `cases`: see [`cases`].
 
 mod assumptions;
+mod behavior;
 mod cases;
 mod causes;
 mod claims;

@@ -17,6 +17,7 @@ use crate::diagram::timeline::label::{Label, SMALL_FONT_SIZE};
 use crate::diagram::timeline::lanes::Lane;
 use crate::text::labels;
 use crate::text::labels::BubbleKind;
+use crate::text::library::renewer_name;
 
 pub fn clients(frame: &Frame) -> Drawing {
     let mut drawing = Drawing::default();
@@ -169,14 +170,15 @@ fn hangs(frame: &Frame, lane: Lane, client: &ClientAttempt) -> Drawing {
         rect(Layer::Bar, frame.visible_area(lane.inset(2.0), span), style)
             + label(Priority::Fault, state)
     };
-    let mut drawing = Drawing::default();
+    let (mut drawing, renewer) = (Drawing::default(), renewer_name(frame.run.params()));
     for hang in &client.hangs {
-        let texts = labels::hung_client(client.renewals.iter().any(|at| hang.contains(*at)));
+        let renews = client.renewals.iter().any(|at| hang.contains(*at));
+        let texts = labels::hung_client(renews.then_some(renewer));
         drawing += hollow_bar(Interval { to: hang.to.min(client.hold_ended_at), ..*hang }, texts);
     }
     if let Some((from, tenure)) = client.leaked_at.zip(client.tenure) {
         let to = frame.run.tenures[tenure].span.to.min(client.finished_at).max(from);
-        drawing += hollow_bar(Interval { from, to }, labels::leaked_lock());
+        drawing += hollow_bar(Interval { from, to }, labels::leaked_lock(renewer));
     }
     drawing
 }

@@ -1,0 +1,169 @@
+//! Tests what a verdict says about polls, retries and renewals against the events of its run.
+
+use std::collections::BTreeSet;
+
+use locksim_analysis::explanation::StepKind;
+use locksim_analysis::run::ClientAttempt;
+use locksim_analysis::{Run, explain};
+use locksim_model::event::MessageTopic;
+use locksim_model::fact::MessageFate;
+use locksim_model::{ClientId, Duration, Event, EventKind, Route, Time};
+use locksim_params::library::{LibraryId, Renewer};
+use locksim_params::{Keyword, Scenario};
+use locksim_test_support::{any_setups, query_string, resolve_query, sample, sweep};
+use locksim_view::text::{log_text, verdict};
+
+/// The client that a step is about, and the time of that step.
+struct Subject<'a> {
+    run: &'a Run,
+    client: ClientId,
+    at: Time,
+    /// The attempt of the holder that the steps follow.
+    holder: Option<&'a ClientAttempt>,
+}
+
+/// Phrases, and what must be true of the subject of a step that has one of them.
+struct Claim(&'static [&'static str], fn(&Subject) -> bool);
+
+const CLAIMS: [Claim; 8] = [
+    Claim(&["polls only"], |step| {
+        step.last_sleep().is_none_or(|sleep| sleep <= step.longest_poll())
+    }),
+    Claim(&["lease would have expired"], |step| step.last_sleep() > Some(step.longest_poll())),
+    Claim(&["own code retries", "own code keeps trying"], |step| step.last_sleep().is_some()),
+    Claim(&["does not retry its", "only release"], |step| step.release_count() <= 1),
+    Claim(&["despite retries", "release too late"], |step| step.release_count() > 1),
+    Claim(
+        &["own code renews", "library renews", "Provider renews", "then renews", "also renews"],
+        |step| step.renewals().next().is_some(),
+    ),
+    Claim(&["keeps renewing", "from renewing"], |step| {
+        step.renewals().next().is_some()
+            || step.run.trace.end < step.at + step.run.setup().renewal_interval()
+    }),
+    Claim(&["renewal from", "not renew in time", "never retries a failed"], |step| {
+        let is_recent =
+            |at: Time| at <= step.at && step.at < at + step.run.setup().granted_lease() / 2;
+        !step.renewals().any(is_recent)
+    }),
+];
+
+impl Subject<'_> {
+    fn events(&self) -> impl DoubleEndedIterator<Item = &Event> {
+        self.run.trace.events.iter().filter(|event| event.client() == Some(self.client))
+    }
+
+    fn renewals(&self) -> impl Iterator<Item = Time> {
+        self.events()
+            .filter(|event| matches!(event.kind, EventKind::Renewed { .. }))
+            .map(|event| event.at)
+    }
+
+    /// Returns the time between the client's last failed request for the lock and its next one.
+    fn last_sleep(&self) -> Option<Duration> {
+        self.events().rev().filter(|event| event.at <= self.at).find_map(|event| match event.kind {
+            EventKind::AcquireFailed { retry_in, .. } => Some(retry_in),
+            _ => None,
+        })
+    }
+
+    /// Returns the longest sleep that the verdict states, which leaves out a library's drift.
+    fn longest_poll(&self) -> Duration {
+        let setup = self.run.setup();
+        *setup.polling_range().end() + setup.client_rules.keys().polling_drift
+    }
+
+    /// Returns a lower bound on the number of releases that the holder sends.
+    fn release_count(&self) -> usize {
+        let Some(holder) = self.holder else { return 0 };
+        let (mut failures, mut arrives_late) = (BTreeSet::new(), false);
+        for streak in self.run.failed_messages(holder, MessageTopic::Release) {
+            arrives_late |=
+                matches!(streak.fate, MessageFate::Delayed | MessageFate::Retransmitted);
+            // TCP retransmits the same message, which is no retry.
+            if matches!(streak.header.route, Route::ToService(_))
+                && streak.fate != MessageFate::Retransmitted
+            {
+                failures.extend([streak.first, streak.last]);
+            }
+        }
+        failures.retain(|at| Some(*at) >= holder.released_at);
+        let is_arrival = |event: &&Event| {
+            event.kind == EventKind::NothingToRelease { client: holder.id }
+                && self.run.attempt_at(holder.id, event.at) == holder
+        };
+        let arrivals = self.run.trace.events.iter().filter(is_arrival).count();
+        if arrives_late { failures.len().max(arrivals) } else { failures.len() + arrivals }
+    }
+}
+
+/// Runs with claims that few random ones have.
+const RARE: [&str; 3] = [
+    "service=redis&scenario=partition&lease=30&pause=29.6",
+    "library=shedlock&renew=on&lease=30&work=50&scenario=custom&faults=refuse:service:14:3",
+    "library=curator&scenario=custom&lease=7&abort=off&work=10.39&clients=3&latency=5&faults=outage:service:5.167:12.91&starts=2.77,0.3,2.41",
+];
+
+fn runs() -> impl Iterator<Item = Run> {
+    let libraries = LibraryId::KEYWORDS.iter().flat_map(|library| {
+        let query =
+            move |scenario| resolve_query(&format!("library={library}&scenario={scenario}"));
+        Scenario::KEYWORDS.iter().map(query)
+    });
+    let random =
+        sample(any_setups()).take(sweep::input_count(5_000)).map(|params| params.resolve());
+    libraries.chain(RARE.map(resolve_query)).chain(random).map(|run| Run::of(&run))
+}
+
+#[test]
+fn events_show_each_poll_retry_and_renewal_that_a_step_claims() {
+    let (mut hits, mut failures) = ([0; CLAIMS.len()], String::new());
+    for run in runs() {
+        let explanation = explain(&run);
+        let (verdict, tenure) = (verdict(&run, &explanation), explanation.chain.tenure);
+        let holder = run.attempts().find(|attempt| tenure.is_some() && attempt.tenure == tenure);
+        for (step, text) in explanation.chain.steps.iter().zip(&verdict.steps) {
+            let client = match step.kind {
+                StepKind::Fault(_) => continue,
+                StepKind::Disruption(client, _)
+                | StepKind::LockEnd(client, _)
+                | StepKind::LockKept(client, _)
+                | StepKind::LockStuck(client, _)
+                | StepKind::Rival(client, _)
+                | StepKind::Ending(client, _) => client,
+            };
+            let subject =
+                Subject { run: &run, client, at: run.trace.events[step.event].at, holder };
+            for (Claim(phrases, holds), hits) in CLAIMS.iter().zip(&mut hits) {
+                let Some(phrase) = phrases.iter().find(|phrase| text.text.contains(**phrase))
+                else {
+                    continue;
+                };
+                *hits += 1;
+                if !holds(&subject) {
+                    failures += &format!("“{phrase}” in {}\n{verdict}", query_string(run.params()));
+                }
+            }
+        }
+    }
+    assert!(failures.is_empty(), "{failures}");
+    assert!(hits.iter().all(|hits| *hits > 0), "{hits:?}");
+}
+
+#[test]
+fn library_that_leaves_renewal_to_the_application_is_never_said_to_renew() {
+    for run in runs().filter(|run| run.params().renewer() == Renewer::Application) {
+        let text = verdict(&run, &explain(&run)).to_string() + &log_text(&run);
+        let renews = |sentence: &&str| {
+            sentence
+                .split_once(" library ")
+                .is_some_and(|(_, rest)| rest.contains("renew") && !rest.contains("would"))
+        };
+        assert_eq!(
+            text.split(". ").flat_map(str::lines).find(renews),
+            None,
+            "{}",
+            query_string(run.params())
+        );
+    }
+}
