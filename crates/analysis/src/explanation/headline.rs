@@ -151,11 +151,6 @@ impl Headline {
         }
     }
 
-    /// Returns whether a partitioned leader steps down, which it is right to do.
-    pub(super) fn is_justified_stepdown(&self) -> bool {
-        matches!(self, Headline::Stepdown { condition: LeaderCondition::Partitioned, .. })
-    }
-
     pub(super) fn of_violation(run: &Run, finding: &Finding) -> Headline {
         let clients = finding.affected_clients.clone();
         match finding.property {

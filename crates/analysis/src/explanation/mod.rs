@@ -76,7 +76,7 @@ fn build_explanation(run: &Run, budget: &StepBudget) -> Explanation {
     let headline = Headline::of(run, &diagnosis, downtime.as_ref(), &chain);
     let mut notes = notes::collect(&builder, &chain, &headline);
     // These read all notes, so that dropping one changes neither.
-    let tone = Tone::of(run, &headline, &chain, &notes);
+    let tone = Tone::of(run, &chain, &notes);
     let has_fencing_gap = notes.contains(&Note::FencingGap);
 
     let mut stated = headline.topics(downtime.as_ref().and_then(|downtime| downtime.last_tenure));

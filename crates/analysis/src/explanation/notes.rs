@@ -110,12 +110,7 @@ pub enum Note {
     /// This job is missed because it is due during a lock-delay.
     MissedInLockDelay(Period),
     /// What it achieves that a leader steps down.
-    Stepdown {
-        /// What would have happened otherwise.
-        effect: StepdownEffect,
-        /// Whether the leader is partitioned, so it cannot tell whether another has taken over.
-        is_partitioned: bool,
-    },
+    Stepdown(StepdownEffect),
     /// A Curator latch steps down when it is disconnected, although `abort` is off.
     LatchRule,
     /// Every client has stepped down for good or exited, so none campaigns for leadership.
@@ -189,12 +184,12 @@ impl Note {
             | OldPrimaryWrite(_)
             | NeverResumes(_)
             | LuckyPool
+            | Stepdown(_)
             | SparedWaiter { .. }
             | Downtime(_) => Some(Priority::High),
             Rejection(_)
             | Protected
             | Retry(..)
-            | Stepdown { .. }
             | IgnoredDenial(_)
             | Overwrite { .. }
             | MissedJobs(_)

@@ -4,8 +4,7 @@ use locksim_model::OutcomeClass;
 use serde::{Deserialize, Serialize};
 
 use super::chain::Chain;
-use super::headline::Headline;
-use super::notes::Note;
+use super::notes::{Note, StepdownEffect};
 use super::step::StepKind;
 use crate::run::Run;
 
@@ -24,16 +23,12 @@ pub enum Tone {
 impl Tone {
     /// Returns `None` if the outcome of the run is unknown, or is good only because of an assumption
     /// that no real client meets.
-    pub(super) fn of(
-        run: &Run,
-        headline: &Headline,
-        chain: &Chain,
-        notes: &[Note],
-    ) -> Option<Tone> {
+    pub(super) fn of(run: &Run, chain: &Chain, notes: &[Note]) -> Option<Tone> {
         let has_lucky_step = chain.has(StepKind::is_luck) && !run.is_safe_at_any_timing();
+        let is_needed_stepdown = notes.contains(&Note::Stepdown(StepdownEffect::PreservedSafety));
         Some(match run.trace.outcome.class() {
             OutcomeClass::Incomplete => return None,
-            class if class.is_violation() && !headline.is_justified_stepdown() => Tone::Failure,
+            class if class.is_violation() && !is_needed_stepdown => Tone::Failure,
             _ if notes.iter().any(
                 |note| matches!(note, Note::Assumption(assumption) if assumption.is_unrealistic()),
             ) =>

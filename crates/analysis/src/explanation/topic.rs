@@ -149,7 +149,7 @@ impl Note {
             | Note::LuckyPool
             | Note::RecurringMisses
             | Note::LatchRule
-            | Note::Stepdown { .. }
+            | Note::Stepdown(_)
             | Note::NoCandidates
             | Note::LeaderChanges(_)
             | Note::Truncated => return None,

@@ -160,9 +160,7 @@ impl Notes<'_> {
                 self.list.push(Note::MissedJobs(outcome.missed))
             }
             Property::Stepdown if !outcome.is_unsafe() => {
-                let effect = stepdown_effect(run, self.builder.budget);
-                let is_partitioned = Headline::of_violation(run, finding).is_justified_stepdown();
-                self.list.push(Note::Stepdown { effect, is_partitioned });
+                self.list.push(Note::Stepdown(stepdown_effect(run, self.builder.budget)))
             }
             Property::Stuck => {
                 self.list.extend(has_no_candidates(run).then_some(Note::NoCandidates))

@@ -42,6 +42,12 @@ impl VerdictWriter<'_> {
             (UpdatesMissing { missing, .. }, Some(Tone::Luck) | None) => {
                 &UpdatesMissing { missing: missing.clone(), safe: Vec::new() }
             }
+            // "While healthy" would read as a reproach.
+            (Stepdown { clients, condition: LeaderCondition::Healthy }, tone)
+                if tone != Some(Tone::Failure) =>
+            {
+                return [&clients_do(clients, "step"), " down in time", suffix, "."].concat();
+            }
             (headline, _) => headline,
         };
         [&self.headline(headline), suffix, "."].concat()

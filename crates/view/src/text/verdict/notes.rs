@@ -97,7 +97,7 @@ impl VerdictWriter<'_> {
             Note::MissedJobs(count) => format!("in total, {} jobs are missed", spell_count(*count)),
             Note::MissedInLockDelay(job) => format!("job {job} is missed although the lock has ended, because the lock-delay is {}", format_duration(self.setup.profile().lock_delay())),
             Note::LatchRule => "with Curator, a leader steps down as soon as it is disconnected, even with abort=off".into(),
-            Note::Stepdown { effect, is_partitioned } => stepdown_clause(*effect, *is_partitioned).into(),
+            Note::Stepdown(effect) => stepdown_clause(*effect).into(),
             Note::NoCandidates => {
                 "a leader that steps down does not campaign again, so no candidate is left".into()
             }
@@ -245,21 +245,15 @@ fn reuse_clause(holder: ClientId, workload: WorkloadKind) -> String {
     }
 }
 
-fn stepdown_clause(effect: StepdownEffect, is_partitioned: bool) -> &'static str {
-    match (effect, is_partitioned) {
-        (StepdownEffect::Unnecessary, false) => {
+fn stepdown_clause(effect: StepdownEffect) -> &'static str {
+    match effect {
+        StepdownEffect::Unnecessary => {
             "continuing would have been safe this time, but a leader cannot know that"
         }
-        (StepdownEffect::Unnecessary, true) => {
-            "a partitioned leader is right to step down, because it cannot tell whether another client has taken over"
-        }
-        (StepdownEffect::TooLate, _) => {
+        StepdownEffect::TooLate => {
             "the leader steps down only after its lease has expired, too late to be safe if another client had taken over"
         }
-        (StepdownEffect::PreservedSafety, false) => {
-            "continuing would have been unsafe, so stepping down trades availability for safety"
-        }
-        (StepdownEffect::PreservedSafety, true) => {
+        StepdownEffect::PreservedSafety => {
             "continuing would have been unsafe, so the leader is right to step down. That trades availability for safety"
         }
     }

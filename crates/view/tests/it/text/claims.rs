@@ -1,7 +1,7 @@
 //! Tests that the verdict claims only what happened in the run.
 
-use locksim_analysis::Run;
-use locksim_analysis::explanation::Tone;
+use locksim_analysis::explanation::{Note, StepdownEffect, Tone};
+use locksim_analysis::{Run, explain};
 use locksim_model::event::LockEndReason;
 use locksim_model::trace::SpanKind;
 use locksim_model::{Event, EventKind, OutageMode, Outcome, RunEndReason};
@@ -189,7 +189,8 @@ fn assert_table_and_json_agree_with_verdict(run: locksim_params::Resolved) {
         json["verdict"],
         serde_json::json!({ "title": page.title, "tone": page.tone, "steps": page.steps, "notes": page.notes, "reason": page.reason(), "causes": page.causes })
     );
-    let is_justified = page.title.contains("down because of a partition");
+    let rightly = Note::Stepdown(StepdownEffect::PreservedSafety);
+    let is_justified = explain(&Run::of(&run)).notes.contains(&rightly);
     assert_eq!(page.tone == Some(Tone::Failure), class.is_violation() && !is_justified, "{page}");
 }
 
