@@ -199,8 +199,7 @@ fn loss_question(run: &Run, at: Option<Time>) -> QuizQuestion {
 fn stored_data_solution(run: &Run) -> Solution {
     let Some(last) = run.accepted_writes.last() else { return Solution::NothingWritten };
     let writer = last.write.client;
-    let mut lost = run.overwritten_clients();
-    lost.retain(|client| !last.authors.contains(client));
+    let lost = run.lost_writes(Time::NEVER);
     match run
         .rejected_writes
         .iter()

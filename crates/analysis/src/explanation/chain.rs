@@ -120,7 +120,7 @@ impl<'a> ChainBuilder<'a> {
         let run = self.run;
         match finding.property {
             Property::LostUpdate => {
-                let (accepted, victim) = self.lost_update(finding)?;
+                let (accepted, victim) = self.lost_update()?;
                 let ending = ending::overwrite(run, accepted, victim, self.budget);
                 Some(self.conflict(
                     [run.attempt_of(accepted.sent.event), run.attempt_of(victim.sent.event)],
@@ -173,9 +173,9 @@ impl<'a> ChainBuilder<'a> {
     }
 
     /// Returns the first write that replaces data which then stays lost, and the replaced write.
-    fn lost_update(&self, finding: &Finding) -> Option<(&'a AcceptedWrite, &'a AcceptedWrite)> {
+    fn lost_update(&self) -> Option<(&'a AcceptedWrite, &'a AcceptedWrite)> {
         let run = self.run;
-        let lost = lost_clients(run, finding);
+        let lost = run.lost_writes(NEVER);
         let mut losses = run.accepted_writes.iter().flat_map(|accepted| {
             unread_writes(run, accepted).iter().rev().map(move |victim| (accepted, victim))
         });
@@ -522,14 +522,4 @@ impl<'a> ChainBuilder<'a> {
 
 fn fault_step(observed: &ObservedFault) -> Step {
     Step { event: observed.event, kind: StepKind::Fault(*observed) }
-}
-
-/// Returns the clients of a lost update whose data no later write restores.
-pub(super) fn lost_clients(run: &Run, finding: &Finding) -> Vec<ClientId> {
-    // A leader writes many times, so finding it in `authors` does not prove that its lost write was
-    // restored.
-    let last = run.accepted_writes.last().filter(|_| !run.is_recurring());
-    let mut lost = finding.affected_clients.clone();
-    lost.retain(|client| last.is_none_or(|last| !last.authors.contains(client)));
-    if lost.is_empty() { finding.affected_clients.clone() } else { lost }
 }

@@ -3,7 +3,7 @@
 use locksim_model::event::Period;
 use locksim_model::{ClientId, Duration, OutcomeClass, Property, Target};
 
-use super::chain::{Chain, lost_clients};
+use super::chain::Chain;
 use super::downtime::Downtime;
 use super::step::{Ending, NearMissReason, StepKind};
 use crate::diagnosis::{Cause, Diagnosis, Finding};
@@ -15,6 +15,8 @@ use crate::sort::CompactSort as _;
 pub enum Headline {
     /// The writes of these clients are lost.
     LostUpdate(Vec<ClientId>),
+    /// The writes of these clients are overwritten, but the file ends with every line.
+    Overwritten(Vec<ClientId>),
     /// An email is delivered this many times.
     Duplicate(usize),
     /// Two jobs or leaders work at the same time. Contains the longest overlap.
@@ -154,7 +156,10 @@ impl Headline {
     pub(super) fn of_violation(run: &Run, finding: &Finding) -> Headline {
         let clients = finding.affected_clients.clone();
         match finding.property {
-            Property::LostUpdate => Headline::LostUpdate(lost_clients(run, finding)),
+            Property::LostUpdate => match run.lost_writes(NEVER) {
+                lost if lost.is_empty() => Headline::Overwritten(clients),
+                lost => Headline::LostUpdate(lost),
+            },
             Property::Duplicate => {
                 Headline::Duplicate(run.jobs.iter().map(|job| job.deliveries).max().unwrap_or(0))
             }

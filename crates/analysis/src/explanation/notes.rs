@@ -50,6 +50,8 @@ pub enum Note {
         writer: ClientId,
         /// The client whose write it replaces.
         victim: ClientId,
+        /// The client whose later write has the victim's line again, if the file ends with that line.
+        restorer: Option<ClientId>,
     },
 
     /// A client released a lock that belonged to another client.

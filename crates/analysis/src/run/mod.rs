@@ -333,6 +333,18 @@ impl Run {
         )
     }
 
+    /// Returns the clients whose write is lost as things stand at `at`, in alphabetical order. A later
+    /// write can restore the line of a single update, but not one of a leader's many updates.
+    pub fn lost_writes(&self, at: Time) -> Vec<ClientId> {
+        let accepted =
+            &self.accepted_writes[..self.accepted_writes.partition_point(|write| write.at <= at)];
+        let file = accepted.last().filter(|_| !self.is_recurring());
+        let overwritten = accepted.iter().flat_map(|write| &write.overwritten).copied();
+        sorted_unique(
+            overwritten.filter(|line| file.is_none_or(|file| !file.authors.contains(line))),
+        )
+    }
+
     /// Returns the first late write that storage rejected.
     pub fn first_late_rejection(&self) -> Option<&RejectedWrite> {
         self.rejected_writes.iter().find(|rejected| rejected.is_late)

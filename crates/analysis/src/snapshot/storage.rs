@@ -34,9 +34,6 @@ impl StorageState {
     pub(super) fn of(run: &Run, at: Time) -> StorageState {
         let accepted = || run.accepted_writes.iter().filter(|accepted| accepted.at <= at);
         let lines = accepted().next_back().map(|latest| latest.authors.clone()).unwrap_or_default();
-        let is_lost = |line: &ClientId| {
-            !lines.contains(line) && accepted().any(|accepted| accepted.write.client == *line)
-        };
         let is_made_up_for = |rejected: &RejectedWrite| {
             accepted().any(|retry| {
                 retry.write.client == rejected.write.client && retry.event > rejected.event
@@ -44,7 +41,7 @@ impl StorageState {
         };
         let memory = run.storage_states().into_iter().find(|state| state.span.contains(at));
         StorageState {
-            lost_lines: run.setup().client_ids().filter(is_lost).collect(),
+            lost_lines: run.lost_writes(at),
             lines,
             memory: memory.map(|memory| memory.state),
             rejection: (run.rejected_writes.iter().copied())

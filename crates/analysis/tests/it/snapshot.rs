@@ -72,8 +72,11 @@ fn final_file_is_the_stored_value_with_exactly_the_lost_lines_struck_out() {
         });
         assert_eq!(storage.lines, sent.map(|copy| copy.lines).unwrap_or_default(), "{query}");
         // A later write can bring an overwritten line back.
-        let mut lost = run.overwritten_clients();
-        lost.retain(|line| !storage.lines.contains(line));
+        let is_lost = |line: &ClientId| {
+            !storage.lines.contains(line)
+                && run.accepted_writes.iter().any(|accepted| accepted.write.client == *line)
+        };
+        let lost: Vec<ClientId> = run.setup().client_ids().filter(is_lost).collect();
         assert_eq!(storage.lost_lines, lost, "{query}");
         losses += lost.len();
     }

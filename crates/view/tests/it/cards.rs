@@ -15,6 +15,7 @@ use locksim_view::diagram::{
 };
 
 use crate::support::menus::menu_runs;
+use crate::support::verdict_of;
 
 fn runs() -> impl Iterator<Item = Run> {
     let random =
@@ -66,6 +67,38 @@ fn file_has_the_lines_that_the_diagram_draws_at_the_playhead() {
             );
         }
     }
+}
+
+#[test]
+fn diagram_cards_and_headline_name_the_same_lost_writes() {
+    let crowded = (55..70).map(|tenths| format!("clients=3&pause={}", f64::from(tenths) / 10.0));
+    let crowded = crowded.map(|query| Run::of(&resolve_query(&query)));
+    let mut restored = 0;
+    for run in runs().chain(crowded).filter(|run| run.last_lost_update().is_some()) {
+        let named_in = |text: &str| -> Option<Vec<ClientId>> {
+            let (subject, _) = text.split_once(" lost")?;
+            let names = run.setup().client_ids().filter(|id| {
+                subject.contains(&format!("{id}’s write"))
+                    || subject.contains(&format!("{id}’s and"))
+            });
+            Some(names.collect()).filter(|names: &Vec<ClientId>| !names.is_empty())
+        };
+        let (lost, query) =
+            (cards_at(&run, Time::NEVER).storage.file.lost_lines, query_string(run.params()));
+        assert_eq!(named_in(&verdict_of(&run).title).unwrap_or_default(), lost, "{query}");
+        for (width, layout) in [(1_080.0, Layout::Wide), (358.0, Layout::Phone)] {
+            for shape in draw(&run, &DrawOptions::new(width, layout)).shapes {
+                if let Shape::Text(text) = shape
+                    && text.color == ColorRole::Danger
+                    && let Some(named) = named_in(&text.content)
+                {
+                    assert_eq!(named, lost, "{query}: {}", text.content);
+                }
+            }
+        }
+        restored += usize::from(lost != run.overwritten_clients());
+    }
+    assert!(restored > 0, "no run restores a line");
 }
 
 /// Returns the texts that overflow their lines in `cards.css` at 320 px, where the font has 12 px.

@@ -15,7 +15,7 @@ use locksim_params::{RenewalChoice, Resolved, schema};
 use super::{DowntimeNote, Note, RetryOutcome, StepdownEffect};
 use crate::assumption::Assumption;
 use crate::diagnosis::{Cause, Finding, is_violated, rerun_without};
-use crate::explanation::chain::{Chain, ChainBuilder, lost_clients};
+use crate::explanation::chain::{Chain, ChainBuilder};
 use crate::explanation::downtime::is_significant;
 use crate::explanation::ending::{unguarded_write, unread_writes};
 use crate::explanation::headline::Headline;
@@ -150,7 +150,7 @@ impl Notes<'_> {
     fn add_details(&mut self, finding: &Finding) {
         let (run, outcome) = (self.run, &self.run.trace.outcome);
         match finding.property {
-            Property::LostUpdate => self.add_other_overwrites(finding),
+            Property::LostUpdate => self.add_other_overwrites(),
             Property::MissedJob
                 if !finding.causes.iter().chain(&finding.conditions).any(Cause::is_fault) =>
             {
@@ -169,16 +169,19 @@ impl Notes<'_> {
         }
     }
 
-    /// Says who overwrites each further client whose write is lost.
-    fn add_other_overwrites(&mut self, finding: &Finding) {
-        let run = self.run;
-        for client in lost_clients(run, finding) {
+    /// Says who overwrites each further client, and who restores a line that is not lost in the end.
+    fn add_other_overwrites(&mut self) {
+        let (run, lost) = (self.run, self.run.lost_writes(NEVER));
+        for client in run.overwritten_clients() {
             let replaces = |accepted: &&AcceptedWrite| {
                 unread_writes(run, accepted).iter().any(|unread| unread.write.client == client)
             };
-            if let Some(loss) = run.accepted_writes.iter().find(replaces) {
-                self.list.push(Note::Overwrite { writer: loss.write.client, victim: client });
-            }
+            let Some(loss) = run.accepted_writes.iter().find(replaces) else { continue };
+            let mut later = run.accepted_writes.iter().filter(|later| later.event > loss.event);
+            let restorer = later
+                .find(|later| later.authors.contains(&client) && !lost.contains(&client))
+                .map(|later| later.write.client);
+            self.list.push(Note::Overwrite { writer: loss.write.client, victim: client, restorer });
         }
     }
 

@@ -146,9 +146,10 @@ pub fn late_write(client: ClientId) -> LabelVariants {
     ]
 }
 
-/// Labels a lost update, in which `writer` overwrote the data of `victims`.
+/// Labels the last overwrite, which is by `writer`, with the `victims` whose writes are lost by now.
 pub fn lost_update(victims: &[ClientId], writer: ClientId) -> LabelVariants {
     match victims {
+        [] => label_variants(["overwritten, and restored later", "overwritten", "lost"]),
         [one] => {
             vec![
                 format!("{one}’s write is lost: {writer} never read it"),
@@ -157,9 +158,9 @@ pub fn lost_update(victims: &[ClientId], writer: ClientId) -> LabelVariants {
                 "lost".into(),
             ]
         }
-        [_, last] => vec![
+        [_, _] => vec![
             format!("{} writes are lost", join_possessives(victims)),
-            format!("{last}’s write is lost"),
+            "two writes are lost".into(),
             "data is lost".into(),
             "lost".into(),
         ],

@@ -71,6 +71,12 @@ impl VerdictWriter<'_> {
                 format!("Leaders {} overwrite each other", join_clients(clients))
             }
             Headline::LostUpdate(clients) => format!("{} lost", writes_are(clients)),
+            Headline::Overwritten(clients) => {
+                format!(
+                    "{} overwritten, and only a later write repairs the file",
+                    writes_are(clients)
+                )
+            }
             Headline::Duplicate(count) => format!("The email is sent {}", format_times(*count)),
             Headline::WorkOverlap(overlap) => {
                 let subject = if workload.is_scheduled() {

@@ -45,8 +45,11 @@ impl VerdictWriter<'_> {
             Note::WithoutFaults(property) => format!("even without a fault, {}", property_clause(*property)),
             Note::LongWorkAlone { property, waiter } => self.long_work_alone(*property, *waiter),
             Note::LockStuck(holder, protection) => self.lock_stuck(*holder, *protection),
-            Note::Overwrite { writer, victim } => {
+            Note::Overwrite { writer, victim, restorer: None } => {
                 format!("{writer} also overwrites a write from {victim}")
+            }
+            Note::Overwrite { writer, victim, restorer: Some(restorer) } => {
+                format!("{writer} also overwrites {victim}’s line, but {restorer}’s copy restores it")
             }
             Note::Rejection(rejected) => self.rejection_note(rejected),
             Note::DeletedOtherKey { by, holder } => self.lock_end(*holder, LockEnd::DeletedBy(*by)),

@@ -288,7 +288,9 @@ impl VerdictWriter<'_> {
                 let action = if is_job { "sends the email" } else { "writes" };
                 match writer {
                     WriterState::Unaware => rejection,
-                    WriterState::Successor(first) => format!("{first} writes first. {rejection}"),
+                    WriterState::Successor(first) => {
+                        format!("{}. {rejection}", self.writes_before(first, client))
+                    }
                     _ => format!("{} {rejection}", sentence(&self.acts(client, writer, action))),
                 }
             }
@@ -376,6 +378,16 @@ impl VerdictWriter<'_> {
         }
     }
 
+    /// Says that `earlier` writes before `later`, which is "first" unless a third client has written.
+    fn writes_before(&self, earlier: ClientId, later: ClientId) -> String {
+        let first = self.run.accepted_writes.first().map(|first| first.write.client);
+        if first.is_some_and(|first| first != earlier && first != later) {
+            format!("{earlier} writes before {later} does")
+        } else {
+            format!("{earlier} writes first")
+        }
+    }
+
     /// Returns what a client adds to the file.
     fn data_noun(&self) -> &'static str {
         if self.run.workload().is_leader() { "update" } else { "line" }
@@ -421,7 +433,10 @@ impl VerdictWriter<'_> {
                 "storage accepts both writes, because their tokens are equal, and {client} overwrites {lost}"
             ),
             (None, WriterState::Successor(_)) => {
-                format!("{victim} writes first. Then {client} {overwrites}, because {check}")
+                format!(
+                    "{}. Then {client} {overwrites}, because {check}",
+                    self.writes_before(victim, client)
+                )
             }
             (None, WriterState::Delayed) => {
                 format!("{} and overwrites {lost}, because {check}", self.acts(client, writer, ""))

@@ -2,8 +2,6 @@
 //! it is overwritten.
 
 use locksim_analysis::run::{AcceptedWrite, Interval, NEVER};
-use locksim_analysis::sort::CompactSort as _;
-use locksim_model::ClientId;
 
 use super::writes::rejection;
 use crate::diagram::collision::LabelAnchor;
@@ -114,17 +112,10 @@ pub fn lost_update(frame: &Frame, overwrite: &AcceptedWrite) -> Drawing {
     let is_visible = |accepted: &&AcceptedWrite| {
         !accepted.overwritten.is_empty() && frame.has_reached(accepted.at)
     };
-    let visible: Vec<&AcceptedWrite> = run.accepted_writes.iter().filter(is_visible).collect();
-    if visible.last().is_some_and(|last| *last != overwrite) {
+    if run.accepted_writes.iter().rfind(is_visible).is_some_and(|last| last != overwrite) {
         return drawing;
     }
-    let mut victims: Vec<ClientId> =
-        visible.iter().flat_map(|accepted| &accepted.overwritten).copied().collect();
-    if victims.is_empty() {
-        victims.clone_from(&overwrite.overwritten);
-    }
-    victims.compact_sort();
-    victims.dedup();
+    let victims = run.lost_writes(frame.now().unwrap_or(NEVER).max(overwrite.at));
     let texts = labels::lost_update(&victims, overwrite.write.client);
     let visibility =
         if progress > 0.22 { Visibility::Since(overwrite.at) } else { Visibility::Never };

@@ -39,8 +39,7 @@ pub fn speech_bubbles(frame: &Frame) -> Drawing {
     if frame.options.layout == Layout::Sidebar || frame.run.workload().is_scheduled() {
         return drawing;
     }
-    let victims =
-        frame.run.last_lost_update().map(|loss| loss.overwritten.clone()).unwrap_or_default();
+    let victims = frame.run.lost_writes(Time::NEVER);
     for client in frame.visible_attempts() {
         // Once a client retries, only its latest attempt gets a bubble.
         let supersedes = |later: &ClientAttempt| {
@@ -138,8 +137,7 @@ fn choose_bubble(frame: &Frame, client: &ClientAttempt, now: Time) -> Option<Spe
     {
         return Some(bubble(BubbleKind::WriteRejected));
     }
-    let is_victim =
-        run.last_lost_update().is_some_and(|loss| loss.overwritten.contains(&client.id));
+    let is_victim = run.lost_writes(Time::NEVER).contains(&client.id);
     if is_holding && is_unaware_of_loss(frame, client) {
         let kind = if client.ignores_loss() {
             BubbleKind::WritesAnyway
