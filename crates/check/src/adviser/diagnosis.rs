@@ -17,7 +17,7 @@ use super::risks::risks;
 use super::rounding::round_up;
 use super::tuning::outlasts_release;
 use crate::finding_id::{FindingId, Severity};
-use crate::query::{CheckQuery, RequirementKey, Store, differs_from_default};
+use crate::query::{CheckQuery, KeySet, RequirementKey, Store, differs_from_default};
 
 /// The time for which a crashed holder can block the lock without a warning.
 const SLOW_FAILOVER: Duration = Duration::from_secs(3_600);
@@ -151,6 +151,15 @@ impl Diagnosis {
         let mut open = skipped.chain(uncertain.filter_map(|finding| finding.requirement));
         open.any(|requirement| self.is_stated(requirement))
             || self.query.is_protected().is_some() && self.protection.is_none()
+    }
+
+    /// Returns whether one of the unknown settings `keys` leaves a requirement unchecked that every
+    /// lock must meet, such as its library's rules.
+    pub fn may_be_invalid(&self, keys: KeySet) -> bool {
+        self.skipped.iter().any(|(requirement, reason)| {
+            requirement.key().is_none()
+                && matches!(reason, SkipReason::UnknownSetting(key) if keys.contains(key))
+        })
     }
 
     /// Returns what the limit for `requirement` assumes about the user's client.

@@ -3,7 +3,7 @@
 use std::ops::{Range, RangeInclusive};
 
 use locksim_model::{Duration, ServiceKind};
-use locksim_params::library::syntax::{ConfigSyntax, Reach, Unmodeled};
+use locksim_params::library::syntax::{ConfigSyntax, OptionSyntax, Reach, Unmodeled};
 use locksim_params::library::{LibraryId, LibrarySpec, SET_NX};
 use locksim_params::{Key, Keyword, Params, schema};
 
@@ -96,6 +96,10 @@ pub struct FoundLock {
     /// What the text sets for all locks of its client, even if this one overrides it. `None` if the
     /// client is configured elsewhere, and empty if the text has no default lease.
     pub defaults: Option<Vec<Reading>>,
+    /// Whether the text creates the lock's client or its provider.
+    pub(super) has_client: bool,
+    /// The settings that are unknown because another file may set them.
+    pub contested: KeySet,
     /// The settings that are unknown because the text does not show them.
     pub absent: KeySet,
     /// The settings that the text does not show, and that usually have their defaults.
@@ -121,8 +125,8 @@ pub struct Reading {
     pub fallback: Option<String>,
     /// For an irregular schedule, whose value is its shortest gap, the longest one.
     pub longest_gap: Option<Duration>,
-    /// Whether the text has a zero, and `value` is the minimum that the library uses instead.
-    pub is_raised: bool,
+    /// What the model lacks for the option or its value. A stated value replaces that too.
+    pub adds: Option<Unmodeled>,
     /// Why the value is unknown, or how it was derived. May be empty.
     pub remark: String,
     /// The name of the file that has the option, unless that is the lock's own text.
@@ -131,6 +135,24 @@ pub struct Reading {
     pub line: usize,
     /// The byte range of the option, or that of the lock if the option is in another `file`.
     pub span: Range<usize>,
+}
+
+impl Reading {
+    /// Returns the reading of an option whose value is unknown, without a remark.
+    pub(super) fn unknown(option: &OptionSyntax, line: usize, span: Range<usize>) -> Reading {
+        Reading {
+            name: option.name,
+            key: option.key,
+            value: None,
+            fallback: None,
+            longest_gap: None,
+            adds: None,
+            remark: String::new(),
+            file: None,
+            line,
+            span,
+        }
+    }
 }
 
 impl FoundLock {
@@ -158,7 +180,12 @@ impl FoundLock {
         let is_open = |feature: &Unmodeled| {
             *feature != Unmodeled::Scheduler || !except.contains(&schema::WORKLOAD)
         };
-        let unmodeled = KeywordSet::EMPTY.with(self.unmodeled.iter().filter(is_open));
+        let kept = self
+            .readings
+            .iter()
+            .filter(|reading| reading.key.is_none_or(|key| !except.contains(key)));
+        let added = kept.filter_map(|reading| reading.adds);
+        let unmodeled = KeywordSet::EMPTY.with(self.unmodeled.iter().filter(is_open).chain(added));
         pairs
             .chain(gap)
             .chain(unmodeled.pair(UNMODELED_KEY))

@@ -40,11 +40,9 @@ impl<'a> Scan<'a> {
         let mut names =
             syntax.locks.iter().map(|lock| lock.call).chain(syntax.excerpt_markers.iter().copied());
         let file = names.any(|name| has_word(text, name)).then(|| file_dialect(text))?;
-        let rules = lexer_rules(text, syntax);
-        let mut source = file
-            .is_none_or(|dialect| dialect == rules.dialect)
-            .then(|| Source::new(text, rules))?;
-        syntax.clients.iter().for_each(|client| source.resolve_import(client));
+        let source = file
+            .is_none_or(|dialect| dialect == lexer_rules(text, syntax).dialect)
+            .then(|| tokenize(text, syntax))?;
         let client_count = syntax.clients.iter().flat_map(|client| source.calls(client)).count();
         let locks = find_locks(&source, syntax, MAX_LOCKS + 1);
         let mut scan = Scan { source, locks, kind, client_count, options: Vec::new() };
@@ -238,17 +236,12 @@ impl<'a> Scan<'a> {
     /// Returns the settings that one option makes. They are unknown unless it `applies` for certain.
     fn readings(&self, occurrence: &Occurrence, applies: bool) -> Vec<Reading> {
         let option = occurrence.option;
+        let (line, span) =
+            (self.source.line(occurrence.tokens.start), self.source.bytes(&occurrence.tokens));
         let unknown = |key, remark: &str| Reading {
-            name: option.name,
             key,
-            value: None,
-            fallback: None,
-            longest_gap: None,
-            is_raised: false,
             remark: remark.into(),
-            file: None,
-            line: self.source.line(occurrence.tokens.start),
-            span: self.source.bytes(&occurrence.tokens),
+            ..Reading::unknown(option, line, span.clone())
         };
         let fixed = |(key, value): (&'static Key, &str)| Reading {
             value: Some(value.into()),
@@ -276,7 +269,7 @@ impl<'a> Scan<'a> {
             return vec![fixed(unset)];
         }
         let raised = option.if_zero.filter(|_| interpreted.value == OptionValue::Seconds(0.0));
-        let is_raised = raised.is_some();
+        let adds = raised.map(|_| Unmodeled::ZeroTimeout);
         let raised = raised.map(|value| Ok((value.into(), "the library raises 0 to this minimum")));
         let own = match raised.unwrap_or_else(|| to_url_value(option.key, interpreted.value)) {
             Ok((value, _)) if is_fallback => Reading {
@@ -286,7 +279,7 @@ impl<'a> Scan<'a> {
             Ok((value, remark)) => Reading {
                 value: Some(value),
                 longest_gap: interpreted.value.longest_gap(),
-                is_raised,
+                adds,
                 ..unknown(option.key, remark)
             },
             Err(remark) => unknown(option.key, &remark),
@@ -326,6 +319,13 @@ impl<'a> Scan<'a> {
             source.slice(&setting.value) == source.slice(&found.value)
                 || value(found).is_some() && value(found) == value(setting)
         })
+    }
+
+    fn has_client(&self) -> bool {
+        let syntax = self.kind.syntax;
+        self.client_count > 0
+            || self.source.mentions(syntax.default_provider)
+            || self.options.iter().any(|(found, _)| syntax.is_provider(found.option))
     }
 
     fn defaults(&self) -> Option<Vec<Reading>> {
@@ -391,7 +391,7 @@ impl<'a> Scan<'a> {
                 None => Reading {
                     value: None,
                     longest_gap: None,
-                    is_raised: false,
+                    adds: None,
                     remark: "the text sets it more than once".into(),
                     ..first.clone()
                 },
@@ -422,8 +422,6 @@ impl<'a> Scan<'a> {
         let can_wait = self.kind.syntax.all_options().any(|it| it.key == Some(&schema::MAX_WAIT));
         let blocks = (is_own_job && can_wait && reading(&schema::MAX_WAIT).is_none())
             .then_some(Unmodeled::BlockingJob);
-        let zero =
-            readings.iter().any(|reading| reading.is_raised).then_some(Unmodeled::ZeroTimeout);
         let added = others.iter().filter_map(|found| found.option.adds);
         readings.sort_by_key(|it| it.span.start);
         let span = source.bytes(&(site.name..site.name + 1));
@@ -433,6 +431,8 @@ impl<'a> Scan<'a> {
             signature: [source.before(site.name, 2), name].join(" "),
             kind: self.kind,
             defaults: self.defaults(),
+            has_client: self.has_client(),
+            contested: KeySet::default(),
             role: if site.call.is_some() {
                 Role::Lock
             } else {
@@ -441,7 +441,7 @@ impl<'a> Scan<'a> {
             lines: source.line(site.scope.start)
                 ..=source.line(site.scope.end.saturating_sub(1).max(site.name)),
             assumed,
-            unmodeled: KeywordSet::EMPTY.with(added.chain(no_release).chain(blocks).chain(zero)),
+            unmodeled: KeywordSet::EMPTY.with(added.chain(no_release).chain(blocks)),
             comment: String::new(),
             is_ambiguous: self.is_ambiguous(ordinal),
             ordinal,
@@ -471,6 +471,13 @@ fn names_lock(code: &str) -> bool {
             is_new_word && !code[at + word.len()..].starts_with(char::is_lowercase)
         })
     })
+}
+
+/// Splits `text` into the tokens of a library's language.
+pub(super) fn tokenize<'a>(text: &'a str, syntax: &ConfigSyntax) -> Source<'a> {
+    let mut source = Source::new(text, lexer_rules(text, syntax));
+    syntax.clients.iter().for_each(|client| source.resolve_import(client));
+    source
 }
 
 /// Returns the rules that decide what a comment and a string are in `text`.

@@ -12,6 +12,7 @@ use super::form::format_setting_for_prose;
 use crate::adviser::{Assessment, Diagnosis, Requirement};
 use crate::input::Input;
 use crate::query::Setting;
+use crate::reader::Reading;
 
 /// The conditions of a report as sentences, each under the first part that relies on it.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -25,7 +26,7 @@ pub struct Conditions {
 }
 
 impl Conditions {
-    /// Names the other file from which `input` has a setting, if there is one.
+    /// Names the other files from which `input` has a setting or a provider, if there are any.
     pub fn add_inherited(&mut self, input: &Input) {
         let mut read = input.given().keys().filter(|key| !input.stated.contains(key));
         let file = read.find_map(|key| input.reading(key)?.file.as_ref());
@@ -34,6 +35,16 @@ impl Conditions {
                 format!("This assumes that the defaults in {file} apply to this lock.")
             }),
         );
+        let readings = input.found.iter().flat_map(|lock| &lock.readings);
+        self.answer.extend(readings.filter(|reading| reading.key.is_none()).filter_map(
+            |provider| {
+                let Reading { name, file, line, .. } = provider;
+                Some(format!(
+                    "This assumes that {name} in {}:{line} applies to this lock.",
+                    file.as_ref()?
+                ))
+            },
+        ));
     }
 
     pub(super) fn of(assessment: &Assessment, has_gain: bool) -> Conditions {

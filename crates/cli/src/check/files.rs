@@ -2,10 +2,13 @@
 
 use std::fs::File;
 use std::io::{self, Read};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use ignore::WalkBuilder;
-use locksim_check::reader::{COMMENT_MARKER, Document, MAX_TEXT_LEN, read};
+use ignore::gitignore::{Gitignore, GitignoreBuilder};
+use locksim_check::reader::{
+    COMMENT_MARKER, Document, MAX_TEXT_LEN, SharedOption, read, shared_options,
+};
 
 /// The extensions of the files that are read in a directory. A file that is named is always read.
 const EXTENSIONS: &[&str] = &[
@@ -16,25 +19,33 @@ const EXTENSIONS: &[&str] = &[
 /// The directories that hold other people's code.
 const DEPENDENCIES: &[&str] = &["node_modules", "site-packages", "vendor"];
 
+/// The tests and the build output that a scan skips, in the syntax of `.gitignore`.
+const SKIPPED: &[&str] = &[
+    "test/",
+    "tests/",
+    "__tests__/",
+    "testdata/",
+    "target/",
+    "dist/",
+    "*_test.go",
+    "test_*.py",
+    "*.test.*",
+    "*.spec.*",
+];
+
 /// A text and the locks in it.
 pub struct SourceFile {
+    /// The path, in a form that is safe to print.
     pub name: String,
     pub text: String,
     pub document: Document,
+    /// The options that may apply to the locks of other files.
+    pub shared_options: Vec<SharedOption>,
 }
 
 impl SourceFile {
-    fn read(name: String, reader: io::Result<impl Read>) -> Result<SourceFile, String> {
-        // One more byte shows that the text is too long, without reading an endless stream.
-        let mut bytes = Vec::with_capacity(1 << 14);
-        let result =
-            reader.and_then(|reader| reader.take(MAX_TEXT_LEN as u64 + 1).read_to_end(&mut bytes));
-        result.map_err(|error| format!("cannot read {name}: {error}."))?;
-        // A replacement character is three bytes, which would push a binary file over the limit.
-        let chunks = bytes.utf8_chunks();
-        let text: String = chunks
-            .flat_map(|chunk| [chunk.valid(), if chunk.invalid().is_empty() { "" } else { "?" }])
-            .collect();
+    /// Finds the locks in `text`. `own_path` is the part of its path that may name a library.
+    fn new(name: String, own_path: &Path, text: String) -> Result<SourceFile, String> {
         let document = match read(&text) {
             Ok(document) => document,
             // The requirements in a file must not be dropped with it.
@@ -46,41 +57,113 @@ impl SourceFile {
             }
             Err(error) => return Err(format!("{name}: {error}")),
         };
-        Ok(SourceFile { name, text, document })
+        let shared_options = shared_options(&text, &own_path.to_string_lossy());
+        Ok(SourceFile { name, text, document, shared_options })
     }
 
     /// Reads a file. Unlike a pasted text, it is not known to have a lock, so doubtful ones are left out.
-    fn open(path: &Path) -> Result<SourceFile, String> {
-        let name = path.strip_prefix(".").unwrap_or(path).display().to_string();
-        let mut file = SourceFile::read(name, File::open(path))?;
+    fn open(path: &Path, own_path: &Path) -> Result<SourceFile, String> {
+        let name = escape(&path.strip_prefix(".").unwrap_or(path).to_string_lossy());
+        let text =
+            read_text(File::open(path)).map_err(|error| format!("cannot read {name}: {error}."))?;
+        let mut file = SourceFile::new(name, own_path, text)?;
         file.document.locks.retain(|lock| !lock.is_ambiguous);
         Ok(file)
     }
+
+    fn has_comment(&self) -> bool {
+        let Document { locks, stray_comments, .. } = &self.document;
+        !stray_comments.is_empty() || locks.iter().any(|lock| !lock.comment.is_empty())
+    }
 }
 
-/// Reads stdin for `-`, a file, or the files with locks in a directory. What cannot be read within
-/// a directory is reported on stderr and skipped.
-pub fn read_argument(argument: &str) -> Result<Vec<SourceFile>, String> {
-    let path = Path::new(argument);
-    if argument == "-" {
-        return Ok(vec![SourceFile::read("<stdin>".into(), Ok(io::stdin()))?]);
-    } else if !path.is_dir() {
-        return Ok(vec![SourceFile::open(path)?]);
+fn read_text(reader: io::Result<impl Read>) -> io::Result<String> {
+    // One more byte shows that the text is too long, without reading an endless stream.
+    let mut bytes = Vec::with_capacity(1 << 14);
+    reader?.take(MAX_TEXT_LEN as u64 + 1).read_to_end(&mut bytes)?;
+    // A replacement character is three bytes, which would push a binary file over the limit.
+    let replace = |chunk: &std::str::Utf8Chunk| if chunk.invalid().is_empty() { "" } else { "?" };
+    Ok(bytes.utf8_chunks().flat_map(|chunk| [chunk.valid(), replace(&chunk)]).collect())
+}
+
+/// Escapes what a terminal or a CI log would take for a new line or a command.
+fn escape(name: &str) -> String {
+    let escape = |letter: char| {
+        if letter.is_control() { letter.escape_default().to_string() } else { letter.into() }
+    };
+    name.chars().map(escape).collect::<String>().replace("::", r":\x3a").replace("##[", r"##\x5b")
+}
+
+/// Returns the matcher for the paths that a scan skips, which are relative to its directory.
+///
+/// # Errors
+///
+/// Fails if one of the `excluded` globs is malformed.
+pub fn skipped_paths(excluded: &[String]) -> Result<Gitignore, String> {
+    let mut builder = GitignoreBuilder::new("");
+    builder.allow_unclosed_class(false);
+    for glob in SKIPPED.iter().copied().chain(excluded.iter().map(String::as_str)) {
+        builder.add_line(None, glob.strip_prefix("./").unwrap_or(glob)).map_err(|_| {
+            format!(
+                "Invalid value for --exclude: {}. Expected a glob as in .gitignore.",
+                escape(glob)
+            )
+        })?;
     }
-    let walk = WalkBuilder::new(path)
+    builder.build().map_err(|error| format!("Invalid value for --exclude: {error}."))
+}
+
+/// Reads stdin for `-`, a file, or the files with locks or their options in a directory. What cannot
+/// be read within a directory is reported on stderr, and so is the number of its `skipped` files.
+pub fn read_argument(argument: &str, skipped: &Gitignore) -> Result<Vec<SourceFile>, String> {
+    let root = Path::new(argument);
+    if argument == "-" {
+        let text =
+            read_text(Ok(io::stdin())).map_err(|error| format!("cannot read <stdin>: {error}."))?;
+        return Ok(vec![SourceFile::new("<stdin>".into(), Path::new(""), text)?]);
+    } else if !root.is_dir() {
+        return Ok(vec![SourceFile::open(root, Path::new(root.file_name().unwrap_or_default()))?]);
+    }
+    let (mut files, mut skipped_count) = (Vec::new(), 0);
+    for path in source_paths(root) {
+        let own_path = path.strip_prefix(root).unwrap_or(&path);
+        let open = || {
+            SourceFile::open(&path, own_path)
+                .inspect_err(|error| eprintln!("skipped: {error}"))
+                .ok()
+        };
+        if !skipped.matched_path_or_any_parents(own_path, false).is_ignore() {
+            files.extend(open());
+        } else if read_text(File::open(&path)).is_ok_and(|text| text.contains(COMMENT_MARKER))
+            && let Some(file) = open().filter(SourceFile::has_comment)
+        {
+            files.push(file);
+        } else {
+            skipped_count += 1;
+        }
+    }
+    if skipped_count > 0 {
+        let noun = if skipped_count == 1 { "file" } else { "files" };
+        eprintln!(
+            "skipped: {skipped_count} {noun} in {} (tests, build output or --exclude).",
+            escape(argument)
+        );
+    }
+    files.retain(|file| file.document != Document::default() || !file.shared_options.is_empty());
+    Ok(files)
+}
+
+/// Iterates over the source and configuration files below `root`, in alphabetical order.
+fn source_paths(root: &Path) -> impl Iterator<Item = PathBuf> {
+    let walk = WalkBuilder::new(root)
         .require_git(false)
         .sort_by_file_name(Ord::cmp)
         .filter_entry(|entry| !DEPENDENCIES.iter().any(|name| entry.file_name() == *name))
         .build();
-    let files = walk.filter_map(|entry| match entry {
-        Ok(entry) => {
-            let extension = entry.path().extension()?.to_str()?;
-            (entry.file_type()?.is_file() && EXTENSIONS.contains(&extension))
-                .then(|| SourceFile::open(entry.path()))
-        }
-        Err(error) => Some(Err(error.to_string())),
-    });
-    let readable =
-        files.filter_map(|file| file.inspect_err(|error| eprintln!("skipped: {error}")).ok());
-    Ok(readable.filter(|file| file.document != Document::default()).collect())
+    walk.filter_map(|entry| {
+        let entry =
+            entry.inspect_err(|error| eprintln!("skipped: {}", escape(&error.to_string()))).ok()?;
+        let is_source = EXTENSIONS.contains(&entry.path().extension()?.to_str()?);
+        (entry.file_type()?.is_file() && is_source).then(|| entry.into_path())
+    })
 }

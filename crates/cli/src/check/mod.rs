@@ -10,7 +10,7 @@ use std::process::ExitCode;
 
 use clap::Args;
 use clap::builder::{PossibleValuesParser, TypedValueParser};
-use files::{SourceFile, read_argument};
+use files::{SourceFile, read_argument, skipped_paths};
 use locksim_check::adviser::{Assessment, FindingId, assess};
 use locksim_check::input::Input;
 use locksim_check::query::{CheckQuery, Requirements, keys_in};
@@ -35,6 +35,10 @@ pub struct CheckArgs {
     /// Accept a risk: do not report findings with this ID. May be repeated.
     #[arg(long, value_name = "ID", value_delimiter = ',', value_parser = finding_parser(), hide_possible_values = true)]
     allow: Vec<FindingId>,
+    /// Skip the paths below a directory that match this glob, as in .gitignore. Tests and build
+    /// output are always skipped. May be repeated.
+    #[arg(long, value_name = "GLOB")]
+    exclude: Vec<String>,
     /// Exit with status 1 if there are warnings too.
     #[arg(long)]
     deny_warnings: bool,
@@ -85,6 +89,23 @@ impl<'a> Session<'a> {
         self.status = self.status.max(Status::Incomplete);
     }
 
+    fn read_files(&mut self, paths: &[&String]) -> Vec<SourceFile> {
+        let mut files = Vec::new();
+        match skipped_paths(&self.args.exclude) {
+            Ok(skipped) => {
+                for path in paths {
+                    match read_argument(path, &skipped) {
+                        Ok(found) => files.extend(found),
+                        Err(message) => self.reject(&message),
+                    }
+                }
+            }
+            Err(message) => self.reject(&message),
+        }
+        scan::join_parts(&mut files);
+        files
+    }
+
     fn check_lock(&mut self, found: Option<(&'a SourceFile, &FoundLock)>, pairs: &str) {
         let (file, lock) = found.unzip();
         let (mut input, notices) = Input::new(lock.cloned(), pairs);
@@ -101,7 +122,9 @@ impl<'a> Session<'a> {
         report.conditions.add_inherited(&input);
         if current.has_errors() || self.args.deny_warnings && current.problems().next().is_some() {
             self.status = Status::Failed;
-        } else if current.is_incomplete() {
+        } else if current.is_incomplete()
+            || lock.is_some_and(|lock| current.may_be_invalid(lock.contested))
+        {
             self.status = self.status.max(Status::Incomplete);
         }
         self.locks.push(CheckedLock { file, input, assessment, report });
@@ -221,13 +244,7 @@ pub fn check(args: &CheckArgs) -> ExitCode {
     } else if paths.is_empty() {
         session.check_pairs();
     } else {
-        for path in paths {
-            match read_argument(path) {
-                Ok(found) => files.extend(found),
-                Err(message) => session.reject(&message),
-            }
-        }
-        scan::join_parts(&mut files);
+        files = session.read_files(&paths);
         session.check_files(&files);
     }
     let summary = session.conclude();

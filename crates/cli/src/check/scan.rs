@@ -1,7 +1,8 @@
 //! Joins the parts of a lock that a scan has found in several files.
 
+use std::cmp::Reverse;
 use std::ops::Range;
-use std::path::{Path, absolute};
+use std::path::absolute;
 
 use locksim_check::input::Input;
 use locksim_check::reader::{FoundLock, Reading, Role};
@@ -28,19 +29,27 @@ struct Entry<'a> {
 }
 
 /// Gives each lock the defaults that other files have for it, and removes each entry that is only a
-/// part of another. Names those on stderr.
+/// part of another. Names those on stderr. What a lock still assumes afterward is unknown if another
+/// file may set it, so a join that is missed cannot make a lock pass.
 pub fn join_parts(files: &mut [SourceFile]) {
     let all: Vec<Entry> = files.iter().flat_map(Entry::all_in).collect();
     let join = |entry: Entry| {
         if entry.is_part(&all) {
             eprintln!(
                 "notice: {}:{} is not counted as a lock of its own, because it only configures others.",
-                entry.file.name.escape_debug(),
-                entry.lock.line
+                entry.file.name, entry.lock.line
             );
             return None;
         }
-        Some(entry.with_settings_of(&entry.sources(&all)))
+        let mut lock = entry.with_settings_of(&entry.sources(&all));
+        let is_rival =
+            |other: &&SourceFile| !other.shared_options.is_empty() && other.name != entry.file.name;
+        let mut rivals: Vec<&SourceFile> = files.iter().filter(is_rival).collect();
+        rivals.sort_by_cached_key(|other| Reverse(entry.closeness(other)));
+        for other in rivals {
+            other.shared_options.iter().for_each(|option| lock.contest(*option, &other.name));
+        }
+        Some(lock)
     };
     let joined: Vec<Vec<FoundLock>> =
         files.iter().map(|file| Entry::all_in(file).filter_map(join).collect()).collect();
@@ -54,15 +63,10 @@ impl<'a> Entry<'a> {
         file.document.locks.iter().map(move |lock| Entry { file, lock })
     }
 
-    /// Returns the number of folders that the two paths have in common.
-    fn closeness(self, other: Entry) -> usize {
-        let [own, others] =
-            [self.file, other.file].map(|file| absolute(&file.name).unwrap_or_default());
+    /// Returns the number of folders that the entry's path has in common with that of `other`.
+    fn closeness(self, other: &SourceFile) -> usize {
+        let [own, others] = [self.file, other].map(|file| absolute(&file.name).unwrap_or_default());
         own.iter().zip(&others).take_while(|(own, other)| own == other).count()
-    }
-
-    fn is_test(self) -> bool {
-        Path::new(&self.file.name).iter().any(|folder| folder == "test" || folder == "tests")
     }
 
     /// Returns whether `other` may have the settings that this entry leaves out.
@@ -77,7 +81,6 @@ impl<'a> Entry<'a> {
                 && !COMPONENTS.iter().any(|component| text.contains(component))
         };
         self.lock.kind == other.lock.kind
-            && (self.is_test() || !other.is_test())
             && match self.lock.role {
                 Role::Defaults => false,
                 Role::Lock => other.lock.defaults.is_some(),
@@ -97,8 +100,8 @@ impl<'a> Entry<'a> {
     /// Returns the nearest of the entries from which this one may inherit.
     fn sources(self, all: &[Entry<'a>]) -> Vec<Entry<'a>> {
         let candidates = all.iter().copied().filter(|other| self.may_inherit_from(*other));
-        let nearest = candidates.clone().map(|source| self.closeness(source)).max();
-        candidates.filter(|source| Some(self.closeness(*source)) == nearest).collect()
+        let nearest = candidates.clone().map(|source| self.closeness(source.file)).max();
+        candidates.filter(|source| Some(self.closeness(source.file)) == nearest).collect()
     }
 
     /// Returns whether other entries cover everything that this one says.
@@ -112,7 +115,6 @@ impl<'a> Entry<'a> {
             // A deployment without durations runs the program with its own.
             Role::Lock => {
                 with_role(Role::Flags)
-                    .filter(|flags| flags.is_test() == self.is_test())
                     .any(|flags| matches!(&flags.sources(all)[..], [only] if is_self(only)))
                     && !with_role(Role::Switch)
                         .any(|switch| switch.sources(all).iter().any(is_self))
@@ -120,8 +122,9 @@ impl<'a> Entry<'a> {
             Role::Flags => false,
             // The requirements in a comment must not be dropped with their entry.
             Role::Defaults | Role::Switch if !self.lock.comment.is_empty() => false,
-            Role::Defaults => with_role(Role::Lock)
-                .any(|lock| self.is_test() || lock.sources(all).iter().any(is_self)),
+            Role::Defaults => {
+                with_role(Role::Lock).any(|lock| lock.sources(all).iter().any(is_self))
+            }
             Role::Switch => !self.sources(all).is_empty(),
         }
     }
@@ -150,8 +153,8 @@ impl<'a> Entry<'a> {
                     same.map(|other| other.value == reading.value).min() == Some(true)
                 };
                 if !sources.iter().all(agrees) {
-                    (inherited.value, inherited.remark) =
-                        (None, "there is another default too".into());
+                    (inherited.value, inherited.adds) = (None, None);
+                    inherited.remark = "there is another default too".into();
                 }
                 lock.readings.push(inherited);
                 (lock.absent, lock.assumed) = (lock.absent.without(key), lock.assumed.without(key));

@@ -13,6 +13,7 @@ use locksim_check::text::form::{
     FormField, describe_source, format_setting_for_prose, lock_name, main_requirement,
 };
 use locksim_check::text::{Cell, CodeSnippet, FindingText, Report, Unchecked};
+use locksim_params::library::Renewer;
 use locksim_params::{KEYS, schema};
 use locksim_view::text::join_with_and;
 
@@ -218,6 +219,11 @@ fn describe_unchecked(lock: &CheckedLock, entry: &Unchecked) -> String {
     let how = match offer.filter(|_| lock.input.reading(key).is_some()) {
         Some(offer) => {
             format!("{}, with {}={}", offer.label, key.name, key.kind.print(offer.value))
+        }
+        None if *key == &schema::RENEW
+            && lock.input.query.lock.renewer() != Renewer::Application =>
+        {
+            "State it with renew=off or renew=on".into()
         }
         None if *key == &schema::RENEW => {
             "State it with renew=off, or with renew=on interval=…".into()

@@ -2,6 +2,7 @@
 
 mod check;
 mod run;
+mod scan;
 mod search;
 
 use std::process::{Command, Output};

@@ -64,6 +64,11 @@ pub struct ConfigSyntax {
     pub switches: &'static [&'static str],
     /// The calls that create a client. With several, the text does not show which one a lock uses.
     pub clients: &'static [&'static str],
+    /// The names of the options that change how all locks of an application behave, and that are
+    /// usually in another file than those locks.
+    pub providers: &'static [&'static str],
+    /// Evidence that the text creates the provider that is modeled.
+    pub default_provider: &'static [&'static str],
     /// The names that identify the library in an excerpt that has none of the `locks`.
     pub excerpt_markers: &'static [&'static str],
     /// Whether a lock is a line with a bare `SET … NX` command, rather than one of the `locks`.
@@ -84,6 +89,16 @@ impl ConfigSyntax {
         self.options.iter().chain(self.shared_options)
     }
 
+    /// Returns whether `option` is one of the [`providers`](Self::providers).
+    pub fn is_provider(&self, option: &OptionSyntax) -> bool {
+        self.providers.contains(&option.name)
+    }
+
+    /// Returns whether a text that does not show the setting `key` can be checked with its default.
+    pub fn can_assume(&self, key: &Key) -> bool {
+        self.external.iter().any(|setting| setting.key == key && setting.is_usually_default)
+    }
+
     pub(super) const fn new(dialect: Dialect) -> ConfigSyntax {
         ConfigSyntax {
             dialect,
@@ -92,6 +107,8 @@ impl ConfigSyntax {
             locks: &[],
             switches: &[],
             clients: &[],
+            providers: &[],
+            default_provider: &[],
             excerpt_markers: &[],
             is_command: false,
             options: &[],

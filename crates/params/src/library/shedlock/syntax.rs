@@ -14,6 +14,8 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
         LockSyntax { scope: LockScope::Annotations, ..LockSyntax::new("SchedulerLock") },
         LockSyntax { arguments: 4..=4, ..LockSyntax::new("LockConfiguration") },
     ],
+    providers: &["KeepAliveLockProvider", "the lock provider"],
+    default_provider: JDBC_PROVIDER,
     excerpt_markers: &["lockAtMostFor", "lockAtLeastFor", "defaultLockAtMostFor"],
     options: &[
         OptionSyntax::new(
@@ -124,7 +126,7 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
         ExternalSetting::unless(&LEASE, &[]),
         ExternalSetting::unless(&EVERY, &[]),
         ExternalSetting::unless(&SCHEDULE, &[]),
-        ExternalSetting::unless(&DB_TIME, &["jdbctemplatelockprovider("]),
+        ExternalSetting::unless(&DB_TIME, JDBC_PROVIDER),
     ],
     templates: &[
         Template::new(&LEASE, "lockAtMostFor = \"{}\""),
@@ -132,3 +134,5 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
     ],
     ..ConfigSyntax::new(Dialect::Java)
 };
+
+const JDBC_PROVIDER: &[&str] = &["jdbctemplatelockprovider("];
