@@ -302,8 +302,7 @@ impl Assumption {
             }
             SchedulerLock => is_laravel_without_job(run.params()),
             ZeroLockDelay => {
-                service == ServiceKind::Consul
-                    && setup.profile().lock_delay().is_zero()
+                has_zero_lock_delay(setup)
                     && run.tenures.iter().any(|tenure| {
                         tenure.end_reason.is_some_and(|reason| reason != LockEndReason::Released)
                     })
@@ -332,6 +331,10 @@ impl Assumption {
             }
         }
     }
+}
+
+fn has_zero_lock_delay(setup: &Setup) -> bool {
+    setup.service.kind() == ServiceKind::Consul && setup.profile().lock_delay().is_zero()
 }
 
 fn is_laravel_without_job(params: &Params) -> bool {

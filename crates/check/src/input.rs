@@ -35,11 +35,12 @@ pub struct Input {
 }
 
 impl Input {
-    /// Combines what was read with the lock's comment and with the query string `stated`. Each
-    /// takes precedence over the one before. A key that makes no difference produces a notice.
-    pub fn new(found: Option<FoundLock>, stated: &str) -> (Input, Vec<Notice>) {
+    /// Combines what was read with the lock's comment and with the query string `overrides`. Each
+    /// takes precedence over the one before. A key that makes no difference produces a notice, and
+    /// so does a comment that contradicts a duration in its text.
+    pub fn new(found: Option<FoundLock>, overrides: &str) -> (Input, Vec<Notice>) {
         let comment = found.as_ref().map_or("", |lock| &lock.comment);
-        let stated = Input::merge_pairs(comment, stated);
+        let stated = Input::merge_pairs(comment, overrides);
         let keys = keys_in(&stated);
         let read = found.as_ref().map(|lock| lock.query_string(keys)).unwrap_or_default();
         let (query, mut notices) = CheckQuery::parse(&Input::merge_pairs(&read, &stated));
@@ -49,6 +50,8 @@ impl Input {
                 .into_iter()
                 .map(|key| Notice::NoEffect { key })
                 .collect();
+            let commented = keys.keys().filter(|key| !keys_in(overrides).contains(key));
+            notices.extend(commented.filter_map(|key| contradiction(found.as_ref()?, &query, key)));
         }
         if found.as_ref().is_some_and(|lock| !lock.kind.describes(&query.lock)) {
             notices.push(Notice::NoEffect { key: schema::LIBRARY.name });
@@ -226,6 +229,22 @@ impl Input {
         let workload = Setting::of(&schema::WORKLOAD, lock);
         [workload].into_iter().chain(self.query.settings().into_iter().filter(is_listed)).collect()
     }
+}
+
+/// Returns a notice if `query` has another duration for `key` than the text of `lock`. A comment may
+/// correct anything else, because the reader can only infer that.
+fn contradiction(lock: &FoundLock, query: &CheckQuery, key: &'static Key) -> Option<Notice> {
+    let reading = lock.reading(key).filter(|reading| reading.file.is_none())?;
+    let (read, stated) = (key.kind.parse(reading.value.as_ref()?)?, query.lock.get(key));
+    let is_duration = read.duration().or(stated.duration()).is_some();
+    (is_duration && read != stated && !query.unknown.contains(key)).then(|| {
+        Notice::ContradictsCode {
+            key: key.name,
+            stated: key.kind.print(stated),
+            read: key.kind.print(read),
+            line: reading.line,
+        }
+    })
 }
 
 fn pair_name(pair: &str) -> &str {

@@ -8,8 +8,8 @@ use locksim_conformance::clients::SpecialCondition;
 use locksim_conformance::storage;
 use locksim_model::fault::ClockDirection;
 use locksim_model::{ClientId, FaultKind, ServerId, ServiceKind};
-use locksim_params::Resolved;
 use locksim_params::library::LibraryId;
+use locksim_params::{PoolMode, Resolved};
 use tokio::sync::OnceCell;
 
 use crate::proxy::Proxy;
@@ -88,7 +88,7 @@ impl Backend {
                 if fails_over {
                     postgres.add_standby(child).await?;
                 }
-                if resolved.setup().profile().is_pooled() {
+                if resolved.params().pool == PoolMode::Transaction {
                     postgres.add_pool(child).await?;
                 }
                 Backend::Postgres(postgres.into())

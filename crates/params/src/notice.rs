@@ -51,6 +51,17 @@ pub enum Notice {
         /// The name of the URL parameter.
         key: &'static str,
     },
+    /// A `locksim:` comment states another duration than the code below it.
+    ContradictsCode {
+        /// The name of the URL parameter.
+        key: &'static str,
+        /// The value in the comment.
+        stated: String,
+        /// The value in the code.
+        read: String,
+        /// The line of the code, from 1.
+        line: usize,
+    },
     /// The URL sets both `storage` and its alias `fencing`, so `fencing` is ignored.
     FencingAliasIgnored,
     /// The storage check requires something that the lock service does not provide.
@@ -121,6 +132,7 @@ impl Notice {
             | Notice::MissingFaultTarget { .. }
             | Notice::DuplicateKey { .. }
             | Notice::NoEffect { .. }
+            | Notice::ContradictsCode { .. }
             | Notice::FencingAliasIgnored
             | Notice::MapRemoved
             | Notice::InCompare(_)
@@ -147,6 +159,9 @@ impl Notice {
             }
             Notice::DuplicateKey { key } => format!("Duplicate key: {key}."),
             Notice::NoEffect { key } => format!("The key {key} has no effect with this library, workload and way of renewing."),
+            Notice::ContradictsCode { key, stated, read, line } => format!(
+                "The comment contradicts the code: it states {key}={stated}, but line {line} has {key}={read}. Remove {key} from the comment, or change the code."
+            ),
             Notice::FencingAliasIgnored => "Both storage and fencing are set.".into(),
             Notice::UnsupportedStorageCheck { storage, service } => {
                 let reason = match storage {
@@ -214,7 +229,7 @@ impl Notice {
             Notice::UnsupportedStorageCheck { .. } => Some("Storage accepts every write.".into()),
             Notice::InCompare(notice) => notice.fallback_message(),
             Notice::MapRemoved => Some("Showing only the run.".into()),
-            Notice::NoEffect { .. } | Notice::Omitted(_) => None,
+            Notice::NoEffect { .. } | Notice::ContradictsCode { .. } | Notice::Omitted(_) => None,
             Notice::TooLong => Some("Showing the default run.".into()),
         }
     }

@@ -8,7 +8,7 @@ use locksim_model::{Duration, ServiceKind};
 use locksim_params::Resolved;
 use locksim_params::library::{LibraryId, Renewer};
 
-use super::Assumption;
+use super::{Assumption, has_zero_lock_delay, is_laravel_without_job};
 
 /// A setting or a piece of code that a limit relies on.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -98,8 +98,17 @@ impl Assumption {
             (StopsAtExpiry, must_stop && has_own_renewal),
             (StopsOnLoss, must_stop && !has_own_renewal && !uses(LibraryId::Patroni)),
         ];
-        let timer = (kind == LeaderOverlap && has_own_timer).then_some(Assumption::OwnLeaseTimer);
-        let needed = conditions.into_iter().filter(|(_, is_needed)| *is_needed);
-        needed.map(|(condition, _)| Assumption::Condition(condition)).chain(timer).collect()
+        let of_runs = [
+            (Assumption::OwnLeaseTimer, kind == LeaderOverlap && has_own_timer),
+            (Assumption::ZeroLockDelay, kind == Failover && has_zero_lock_delay(setup)),
+            (Assumption::SchedulerLock, is_tolerance && is_laravel_without_job(params)),
+        ];
+        let all =
+            conditions.map(|(condition, is_needed)| (Assumption::Condition(condition), is_needed));
+        all.into_iter()
+            .chain(of_runs)
+            .filter(|(_, is_needed)| *is_needed)
+            .map(|(needed, _)| needed)
+            .collect()
     }
 }

@@ -71,6 +71,13 @@ impl Advice {
         }
     }
 
+    /// Returns the advice to tie a pooled advisory lock to a transaction, which keeps its connection.
+    pub(super) fn transaction_lock(query: &CheckQuery) -> Option<Advice> {
+        let lock = Params { storage: StorageCheckKind::Transaction, ..query.lock };
+        (query.lock.storage == StorageCheckKind::Unchecked && !lock.workload.is_leader())
+            .then_some(Advice { key: &schema::POOL, query: CheckQuery { lock, ..*query } })
+    }
+
     fn against_repetition(query: &CheckQuery) -> Option<Advice> {
         let lock = query.lock;
         let (required, has_option) =

@@ -58,7 +58,10 @@ fn affected_by(feature: Unmodeled) -> &'static [Requirement] {
         Unmodeled::NoRelease => &[Skew, Period],
         Unmodeled::BlockingJob => &[Skew, Period, FailoverTime],
         // A scheduler can only delay a failover, so one that is too slow still has to be measured.
-        Unmodeled::Scheduler | Unmodeled::ZeroTimeout | Unmodeled::Watchdog => &[],
+        Unmodeled::Scheduler
+        | Unmodeled::ZeroTimeout
+        | Unmodeled::ShortWatchdog
+        | Unmodeled::Watchdog => &[],
     }
 }
 

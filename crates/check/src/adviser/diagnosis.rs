@@ -62,11 +62,8 @@ impl Diagnosis {
                 query.is_protected().map(|is_met| measure_protection(query, is_met));
             let warnings = diagnosis.warnings();
             diagnosis.findings.extend(warnings.into_iter().chain(risks(query, diagnosis.required)));
-        } else if query.lock.release == ReleaseMode::Naive
-            && differs_from_default(&query.lock, &schema::RELEASE)
-        {
-            // This holds for any lease, but only a known one has a run.
-            diagnosis.findings.push(Finding::new(FindingId::UncheckedRelease, None));
+        } else {
+            diagnosis.findings.extend(findings_without_run(query));
         }
         let allowed =
             diagnosis.findings.extract_if(.., |finding| query.allowed.contains(finding.id));
@@ -458,4 +455,30 @@ impl Diagnosis {
                 .all(|key| !query.lacks(key) && !query.assumed.contains(key))
             && wait.is_none_or(|it| it + pause >= query.lock.lease)
     }
+}
+
+/// Returns the findings that are certain although the lock cannot be simulated.
+fn findings_without_run(query: &CheckQuery) -> impl Iterator<Item = Finding> {
+    let (lock, lacks_lease) = (&query.lock, query.lacks(&schema::LEASE));
+    let is_naive =
+        lock.release == ReleaseMode::Naive && differs_from_default(lock, &schema::RELEASE);
+    // ShedLock accepts no lease that is shorter than the hold.
+    let blocks_next_run = || {
+        let query = query.with_value(&schema::LEASE, Value::Duration(lock.lease.max(lock.hold)));
+        Requirement::Period.applies_to(query.run().setup())
+            && skip_reason(&query, Requirement::Period).is_none()
+            && RequiredValues::of(&query).measure(Requirement::Period, &query.run()).fails()
+    };
+    let findings = [
+        (FindingId::UncheckedRelease, is_naive),
+        (
+            FindingId::RenewalTooSlow,
+            lacks_lease && query.unmodeled.contains(Unmodeled::ShortWatchdog),
+        ),
+        (
+            FindingId::HoldLongerThanPeriod,
+            lacks_lease && lock.profile().enforces_min_hold() && blocks_next_run(),
+        ),
+    ];
+    findings.into_iter().filter(|(_, is_found)| *is_found).map(|(id, _)| Finding::new(id, None))
 }

@@ -213,6 +213,8 @@ impl Assessment {
         let mut advice: Vec<Advice> = findings
             .filter_map(|finding| Advice::for_finding(finding.id, &remaining.query))
             .collect();
+        let is_pooled = remaining.finding(FindingId::SharedConnection).is_some();
+        advice.extend(Advice::transaction_lock(&remaining.query).filter(|_| is_pooled));
         // Stepping down sooner is an alternative to a longer lease.
         let split_brain = self
             .fixed_findings()

@@ -16,8 +16,8 @@ use locksim_params::library::syntax::Unmodeled;
 use locksim_params::library::{LibraryId, NoteTopic, SymptomId};
 use locksim_params::schema::{self, KEYS};
 use locksim_params::{
-    Key, Params, Query, RenewalChoice, Resolved, Scenario, StartTimes, ThemeChoice, Value, presets,
-    ranges,
+    Key, Params, PoolMode, Query, RenewalChoice, Resolved, Scenario, StartTimes, ThemeChoice,
+    Value, presets, ranges,
 };
 use locksim_view::Resource;
 pub use requirements::{PROTECTS_KEY, RequirementKey, Requirements, STORE_KEY, Store};
@@ -236,7 +236,12 @@ impl CheckQuery {
     /// Returns whether the setting `key` can make a difference to this check.
     fn uses(&self, key: &Key) -> bool {
         let fences = key == &schema::FENCE_READS && self.lock.storage == StorageCheckKind::Fencing;
-        fences || [&schema::SERVICE, &schema::STORAGE].contains(&key) || has_effect(&self.lock, key)
+        // A pool has no effect on a transaction's lock, but that is worth checking.
+        let is_pooled = key == &schema::POOL && (key.is_relevant)(&self.lock);
+        fences
+            || is_pooled
+            || [&schema::SERVICE, &schema::STORAGE].contains(&key)
+            || has_effect(&self.lock, key)
     }
 
     /// Returns whether the setting `key` applies to this lock and has no known value.
@@ -349,7 +354,10 @@ impl CheckQuery {
             .work
             .filter(|_| self.is_applicable(RequirementKey::Work))
             .unwrap_or(self.lock.work);
-        Params { storage, work, ..self.lock }.resolve()
+        // A transaction keeps its connection, whatever it protects.
+        let is_transaction = self.lock.storage == StorageCheckKind::Transaction;
+        let pool = if is_transaction { PoolMode::Session } else { self.lock.pool };
+        Params { storage, work, pool, ..self.lock }.resolve()
     }
 
     /// Returns the fault-free run of this lock with the update workload, even if the query

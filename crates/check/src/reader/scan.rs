@@ -282,7 +282,12 @@ impl<'a> Scan<'a> {
                 adds,
                 ..unknown(option.key, remark)
             },
-            Err(remark) => unknown(option.key, &remark),
+            Err(remark) => {
+                let seconds = interpreted.value.seconds().filter(|_| !is_fallback);
+                let below =
+                    option.if_below.filter(|(min, _)| seconds.is_some_and(|value| value < *min));
+                Reading { adds: below.map(|(_, feature)| feature), ..unknown(option.key, &remark) }
+            }
         };
         [own].into_iter().chain(implied).collect()
     }
@@ -523,9 +528,7 @@ fn to_url_value(key: Option<&Key>, value: OptionValue) -> Result<(String, &'stat
             .map(|it| format!("{} s", (it * 1e9).round() / 1e9))
             .or(text)
             .unwrap_or("this value".into());
-        // The hint about the units of a URL means nothing in code.
-        let allowed = key.kind.describe_allowed();
-        let range = allowed.split(" (").next().unwrap_or_default();
+        let range = key.kind.range_with_units();
         format!("{shown} is outside the model’s range ({range})")
     })
 }

@@ -317,6 +317,7 @@ pub fn describe_reason(reason: SkipReason, query: &CheckQuery) -> String {
             Unmodeled::BlockingJob => "the job waits for its lock without a time limit, so every instance runs it in turn",
             Unmodeled::Scheduler => "the next attempt may come only with the next scheduled run. If so, state workload=cron and its period (every=…), and otherwise workload=update",
             Unmodeled::ZeroTimeout => "a timeout of 0 is not modeled",
+            Unmodeled::ShortWatchdog => "so short a timeout is not modeled",
             Unmodeled::Watchdog => "the watchdog is not modeled",
         },
     }

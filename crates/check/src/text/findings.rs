@@ -173,7 +173,11 @@ impl Context<'_> {
             FindingId::LeaseShorterThanWork => self.short_lease(),
             FindingId::RenewalTooSlow => wording(
                 "you can lose the lock even without a fault",
-                "Your renewals do not complete before the lease or the renewal deadline expires.",
+                if self.diagnosis.query.lacks(&schema::LEASE) {
+                    "lockWatchdogTimeout is in milliseconds, and yours is shorter than the 100 ms between two ticks of the watchdog’s timer. For 30 s, write 30000."
+                } else {
+                    "Your renewals do not complete before the lease or the renewal deadline expires."
+                },
             ),
             FindingId::LockNeverExpires => wording(
                 "after a crash, your lock is stuck forever",

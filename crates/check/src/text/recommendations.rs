@@ -4,7 +4,7 @@ use locksim_model::JobTrigger;
 use locksim_model::limits::LimitValue;
 use locksim_params::library::{NoteTopic, SymptomId, Unit};
 use locksim_params::schema::{self, name};
-use locksim_params::{Key, Params, RenewalChoice, ShutdownMode};
+use locksim_params::{Key, Params, PoolMode, RenewalChoice, ShutdownMode};
 use locksim_view::text::limits::{format_exact_nowrap, round_down, round_up};
 use locksim_view::text::service_text;
 
@@ -127,6 +127,9 @@ fn notes_on_change(key: &'static Key, lock: &Params) -> impl Iterator<Item = &'s
             lock.notes_on(NoteTopic::LongWait).next()
         }
         name::RECHECK => Some("Give up leadership if that check fails."),
+        name::POOL if lock.pool == PoolMode::Transaction => Some(
+            "Keep that transaction open during the work, so that the pool cannot hand its connection to another client.",
+        ),
         name::POOL => Some("Connect directly, or run PgBouncer in session pooling mode."),
         name::MAX_SESSION if is_own_code => Some("Set maxSessionTimeout on every server."),
         name::KEEPALIVE => {
@@ -192,6 +195,9 @@ impl AdviceText {
                 values()
             ),
             name::HOLD | name::DEADLINE => format!("In your own code, set {}.", values()),
+            name::POOL if lock.pool == PoolMode::Transaction => {
+                "Or use pg_advisory_xact_lock, which is released when its transaction ends.".into()
+            }
             name::SHUTDOWN => {
                 "Against split brain, you can turn off ReleaseOnCancel instead.".into()
             }

@@ -1,4 +1,4 @@
-"""One update under a session-level advisory lock."""
+"""One update under an advisory lock, which belongs to the session or to a transaction."""
 
 import ctypes
 import os
@@ -15,6 +15,7 @@ from psycopg2 import InterfaceError, OperationalError
 
 SO_ATTACH_FILTER, BPF_RET = 26, 6
 QUERY = dict(parse_qsl(os.environ["LOCK_QUERY"]))
+IS_TRANSACTION = QUERY.get("storage") == QUERY.get("pool") == "transaction"
 CONDITION = os.environ.get("LOCK_CONDITION")
 
 
@@ -54,7 +55,9 @@ input()
 report("requests")
 while True:
     try:
-        session.execute("SELECT pg_advisory_lock(1)")
+        session.execute(
+            "BEGIN; SELECT pg_advisory_xact_lock(1)" if IS_TRANSACTION else "SELECT pg_advisory_lock(1)"
+        )
         break
     except OperationalError:
         session = connect()
@@ -79,6 +82,6 @@ except OperationalError:
     report("write-rejected")
 report("finishes")
 with suppress(InterfaceError, OperationalError):
-    session.execute("SELECT pg_advisory_unlock(1)")
+    session.execute("COMMIT" if IS_TRANSACTION else "SELECT pg_advisory_unlock(1)")
 # Keep running, because closing the connection would hide a failed unlock.
 signal.pause()

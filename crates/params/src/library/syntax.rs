@@ -42,6 +42,8 @@ keyword_enum! {
         Watchdog = "watchdog",
         /// A timeout of zero, which is read as the minimum that the library uses instead.
         ZeroTimeout = "zero-timeout",
+        /// A Redisson watchdog whose timeout is shorter than one tick of its timer.
+        ShortWatchdog = "short-watchdog",
     }
 }
 
@@ -208,6 +210,8 @@ pub struct OptionSyntax {
     pub if_unset: Option<(&'static Key, &'static str)>,
     /// The URL value that the library uses instead of zero.
     pub if_zero: Option<&'static str>,
+    /// The duration in seconds below which the library cannot work, and what such a value adds.
+    pub if_below: Option<(f64, Unmodeled)>,
     /// A setting that cancels the option if it has the same name or value.
     pub unless_same_as: Option<&'static Key>,
     /// Evidence that cancels the option.
@@ -253,6 +257,7 @@ impl OptionSyntax {
             implies: None,
             if_unset: None,
             if_zero: None,
+            if_below: None,
             unless_same_as: None,
             unless: &[],
             yields_to: &[],

@@ -103,7 +103,7 @@ pub enum ValueKind {
     Seconds(RangeInclusive<Duration>),
     /// A duration as in [`ValueKind::Seconds`], or the given keyword.
     SecondsOr(RangeInclusive<Duration>, &'static str),
-    /// A duration, written in milliseconds.
+    /// A duration, written in milliseconds or with a unit.
     Millis(RangeInclusive<Duration>),
     /// An integer.
     Integer(RangeInclusive<u32>),
@@ -163,6 +163,7 @@ impl ValueKind {
             }
             ValueKind::Millis(range) => parse_decimal(text, MICROS_PER_MILLI)
                 .map(Duration::from_micros)
+                .or_else(|| parse_duration(text))
                 .filter(|it| range.contains(it))
                 .map(Value::Duration),
             ValueKind::Integer(range) | ValueKind::IntegerOr(range, _) => {
@@ -278,8 +279,8 @@ impl ValueKind {
         self.display_text(value) + self.unit_suffix(value)
     }
 
-    /// Returns the range for the message of a form field, such as "0.5 s to 48 h".
-    fn range_with_units(&self) -> String {
+    /// Returns the range for a message, such as "0.5 s to 48 h".
+    pub fn range_with_units(&self) -> String {
         let (ValueKind::Seconds(range) | ValueKind::SecondsOr(range, _) | ValueKind::Millis(range)) =
             self
         else {
@@ -299,7 +300,7 @@ impl ValueKind {
             ValueKind::Seconds(_) => format!("{} (in seconds, or with the unit ms, s, m or h)", self.range_text()),
             ValueKind::IntegerOr(_, keyword) => format!("{keyword}, or an integer from {}", self.range_text()),
             ValueKind::SecondsOr(range, keyword) => format!("{keyword}, or {}", ValueKind::Seconds(range.clone()).describe_allowed()),
-            ValueKind::Millis(_) => format!("{} milliseconds", self.range_text()),
+            ValueKind::Millis(_) => format!("{} (in milliseconds, or with the unit ms, s, m or h)", self.range_text()),
             ValueKind::Integer(_) => format!("an integer from {}", self.range_text()),
             ValueKind::Switch => "on or off".into(),
             ValueKind::Faults => faults::describe_allowed(),

@@ -49,10 +49,10 @@ fn wording(assumption: Assumption) -> String {
             "a client’s own code retries the lock, because ShedLock never waits."
         }
         Assumption::SchedulerLock => {
-            "the lock is that of Laravel’s scheduler, which releases it without checking its owner. It is not Cache::lock(), which does check. For that, use service=redis."
+            "the lock is that of Laravel’s scheduler, and not Cache::lock(), which checks its owner when it releases (for that, use service=redis)."
         }
         Assumption::ZeroLockDelay => {
-            "the session gets a lock-delay of 0. Consul’s Go client does not send a zero, so the server would use 15 s."
+            "the session gets a lock-delay of 0 (Consul’s Go client does not send a zero, so the server would use 15 s)."
         }
         Assumption::OwnAbort => {
             "the holder’s own code stops the work once the lock is lost, even with abort=off. The library does not stop it."

@@ -54,13 +54,16 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
         )
         .implying(&RENEW, "off")
         .unset_means(&RENEW, "on"),
-        OptionSyntax::new(
-            "lockWatchdogTimeout",
-            &LEASE,
-            ValueSyntax::MILLIS,
-            &[Argument("setLockWatchdogTimeout"), Named("lockWatchdogTimeout")],
-        )
-        .reaching(Reach::AllLocks),
+        OptionSyntax {
+            if_below: Some((0.1, Unmodeled::ShortWatchdog)),
+            ..OptionSyntax::new(
+                "lockWatchdogTimeout",
+                &LEASE,
+                ValueSyntax::MILLIS,
+                &[Argument("setLockWatchdogTimeout"), Named("lockWatchdogTimeout")],
+            )
+            .reaching(Reach::AllLocks)
+        },
         OptionSyntax::new(
             "waitTime",
             &MAX_WAIT,

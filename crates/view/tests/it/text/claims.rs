@@ -37,7 +37,7 @@ fn has_write_after_split(events: &[locksim_model::Event]) -> bool {
     })
 }
 
-const NO_LOCK_DELAY: &str = "the session gets a lock-delay of 0.";
+const NO_LOCK_DELAY: &str = "the session gets a lock-delay of 0";
 
 #[test]
 fn verdict_agrees_with_trace_table_and_json_export() {
