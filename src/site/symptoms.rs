@@ -56,7 +56,8 @@ impl Symptom {
         let settings = assessment.after_fix();
         let risk =
             self.risk.and_then(|it| settings.finding(it)).map(|it| FindingText::of(it, settings));
-        let improved = assessment.advice.iter().fold(settings.query, |query, advice| {
+        // Of two alternatives for one setting, the first applies.
+        let improved = assessment.advice.iter().rfold(settings.query, |query, advice| {
             query.with_value(advice.key, advice.query.lock.get(advice.key))
         });
         let run = (improved != query)

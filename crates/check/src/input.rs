@@ -1,6 +1,6 @@
 //! A query together with the source of each of its settings.
 
-use locksim_params::{KEYS, Key, Notice, keyword_enum, schema};
+use locksim_params::{KEYS, Key, Notice, Value, keyword_enum, schema};
 
 use crate::query::{
     ALLOW_KEY, CheckQuery, KeySet, Setting, canonical, default_lock, has_effect, keys_in,
@@ -235,7 +235,10 @@ impl Input {
 /// correct anything else, because the reader can only infer that.
 fn contradiction(lock: &FoundLock, query: &CheckQuery, key: &'static Key) -> Option<Notice> {
     let reading = lock.reading(key).filter(|reading| reading.file.is_none())?;
-    let (read, stated) = (key.kind.parse(reading.value.as_ref()?)?, query.lock.get(key));
+    let stated = query.lock.get(key);
+    // A duration beyond the model's range can be checked as a shorter one, but not as a longer one.
+    let shorter = reading.unsupported.filter(|read| Some(*read) < stated.duration());
+    let read = shorter.map(Value::Duration).or_else(|| key.kind.parse(reading.value.as_ref()?))?;
     let is_duration = read.duration().or(stated.duration()).is_some();
     (is_duration && read != stated && !query.unknown.contains(key)).then(|| {
         Notice::ContradictsCode {

@@ -28,7 +28,12 @@ impl Conflict {
         let lock = fastest(tuning, patient)
             .or_else(|| size(&tuning, Goal::bare(patient)))
             .unwrap_or(tuning.lock);
-        let requirement = patient.first_unmet(&lock).unwrap_or(Requirement::FailoverTime);
+        // What no durations meet even without a fault also keeps them from tolerating one.
+        let faultless = RequiredValues { pause: None, outage: None, ..patient };
+        let basic =
+            faultless.first_unmet(&lock).filter(|_| size(&tuning, Goal::bare(faultless)).is_none());
+        let requirement =
+            basic.or_else(|| patient.first_unmet(&lock)).unwrap_or(Requirement::FailoverTime);
         Conflict { requirement, best: required.measure(requirement, &lock), lock }
     }
 }

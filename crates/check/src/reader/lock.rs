@@ -123,6 +123,8 @@ pub struct Reading {
     pub value: Option<String>,
     /// The value that applies if the option's placeholder is not set.
     pub fallback: Option<String>,
+    /// The option's duration, if the model does not support it.
+    pub unsupported: Option<Duration>,
     /// For an irregular schedule, whose value is its shortest gap, the longest one.
     pub longest_gap: Option<Duration>,
     /// What the model lacks for the option or its value. A stated value replaces that too.
@@ -145,6 +147,7 @@ impl Reading {
             key: option.key,
             value: None,
             fallback: None,
+            unsupported: None,
             longest_gap: None,
             adds: None,
             remark: String::new(),

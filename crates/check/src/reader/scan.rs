@@ -1,5 +1,6 @@
 //! Attributes the options in a text to its locks.
 
+use locksim_model::Duration;
 use locksim_params::library::syntax::{ConfigSyntax, Dialect, Reach, Unmodeled, ValueSyntax};
 use locksim_params::{Key, Value, schema};
 
@@ -286,7 +287,13 @@ impl<'a> Scan<'a> {
                 let seconds = interpreted.value.seconds().filter(|_| !is_fallback);
                 let below =
                     option.if_below.filter(|(min, _)| seconds.is_some_and(|value| value < *min));
-                Reading { adds: below.map(|(_, feature)| feature), ..unknown(option.key, &remark) }
+                let unsupported =
+                    seconds.map(|value| Duration::from_micros((value * 1e6).round() as u64));
+                Reading {
+                    unsupported,
+                    adds: below.map(|(_, feature)| feature),
+                    ..unknown(option.key, &remark)
+                }
             }
         };
         [own].into_iter().chain(implied).collect()

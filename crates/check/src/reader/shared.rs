@@ -64,7 +64,10 @@ impl FoundLock {
     pub fn contest(&mut self, shared: SharedOption, file_name: &str) {
         let SharedOption { kind, option, line } = shared;
         let is_open = match option.key {
-            Some(key) if kind.syntax.is_provider(option) => self.reading(key).is_none(),
+            // Such a default is a guess even if the lock’s own report does not call it assumed.
+            Some(key) if kind.syntax.is_provider(option) || !kind.syntax.clients.is_empty() => {
+                self.reading(key).is_none() && !self.absent.contains(key)
+            }
             Some(key) => self.assumed.contains(key),
             None => {
                 option.adds.is_some_and(|feature| !self.unmodeled.contains(feature))

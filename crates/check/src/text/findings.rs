@@ -488,7 +488,7 @@ impl Context<'_> {
             ),
             _ => wording(
                 "a single fault can still cause a lost update",
-                "It takes a pause or a network delay that outlasts the lease. That may be rare, but only storage can reject the late write.",
+                "A holder can lose the lock before its write arrives, say because it pauses for the rest of its lease. That may be rare, but only storage can reject the late write.",
             ),
         }
     }

@@ -16,7 +16,7 @@ use super::tradeoffs::{describe_gain, describe_tradeoffs};
 use super::{AdviceText, CodeSnippet, FixText};
 use crate::adviser::{Advice, Assessment, Conflict, Diagnosis, FindingId, Requirement};
 use crate::input::Input;
-use crate::query::{CheckQuery, Setting, changed_settings};
+use crate::query::{CheckQuery, Setting, changed_settings, keys_in};
 use crate::reader::{edit, fragment};
 
 impl FixText {
@@ -56,8 +56,10 @@ impl FixText {
         let proposed = CheckQuery::parse(&self.query).0.lock;
         let changes = changed_settings(&input.query.lock, &proposed);
         let keys: Vec<&Key> = changes.iter().map(|setting| setting.key).collect();
+        // A comment that repeats a value would contradict the edited code.
+        let is_commented = keys.iter().any(|key| keys_in(&lock.comment).contains(key));
         let edit = edit(text, lock, &proposed, &keys)
-            .filter(|_| self.gain.is_none() && !input.contradicts_text());
+            .filter(|_| self.gain.is_none() && !input.contradicts_text() && !is_commented);
         let Some(edit) = edit else {
             // The title has seconds, which would be a thousand times too few.
             let fields = changes.iter().filter_map(|setting| setting.field);

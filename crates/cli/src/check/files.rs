@@ -122,7 +122,7 @@ pub fn read_argument(argument: &str, skipped: &Gitignore) -> Result<Vec<SourceFi
             read_text(Ok(io::stdin())).map_err(|error| format!("cannot read <stdin>: {error}."))?;
         return Ok(vec![SourceFile::new("<stdin>".into(), Path::new(""), text)?]);
     } else if !root.is_dir() {
-        return Ok(vec![SourceFile::open(root, Path::new(root.file_name().unwrap_or_default()))?]);
+        return Ok(vec![SourceFile::open(root, root)?]);
     }
     let (mut files, mut skipped_count) = (Vec::new(), 0);
     for path in source_paths(root) {

@@ -72,8 +72,10 @@ fn file_has_the_lines_that_the_diagram_draws_at_the_playhead() {
 #[test]
 fn diagram_cards_and_headline_name_the_same_lost_writes() {
     let crowded = (55..70).map(|tenths| format!("clients=3&pause={}", f64::from(tenths) / 10.0));
-    let crowded = crowded.map(|query| Run::of(&resolve_query(&query)));
-    let mut restored = 0;
+    let retried =
+        "scenario=custom&retry-work=on&lease=7&faults=pause:A:work~0.25:8,lose:storage-B:write";
+    let crowded = crowded.chain([retried.into()]).map(|query| Run::of(&resolve_query(&query)));
+    let (mut restored, mut labels) = (0, 0);
     for run in runs().chain(crowded).filter(|run| run.last_lost_update().is_some()) {
         let named_in = |text: &str| -> Option<Vec<ClientId>> {
             let (subject, _) = text.split_once(" lost")?;
@@ -93,12 +95,13 @@ fn diagram_cards_and_headline_name_the_same_lost_writes() {
                     && let Some(named) = named_in(&text.content)
                 {
                     assert_eq!(named, lost, "{query}: {}", text.content);
+                    labels += 1;
                 }
             }
         }
         restored += usize::from(lost != run.overwritten_clients());
     }
-    assert!(restored > 0, "no run restores a line");
+    assert!(restored > 1 && labels > 50, "{restored} restored lines, {labels} labels");
 }
 
 /// Returns the texts that overflow their lines in `cards.css` at 320 px, where the font has 12 px.

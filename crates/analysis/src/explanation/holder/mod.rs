@@ -121,10 +121,7 @@ impl<'a> Holder<'a> {
         let own = (self.client, self.attempt.number);
         match retries.find(|retry| (retry.client, retry.attempt) == own) {
             None => ReleaseRetries::None,
-            Some(retry)
-                if retry.at < self.tenure.span.to
-                    && self.obstacle(MessageTopic::Release, retry.at).is_some() =>
-            {
+            Some(retry) if self.obstacle(MessageTopic::Release, retry.at).is_some() => {
                 ReleaseRetries::Failed
             }
             Some(_) => ReleaseRetries::TooLate,

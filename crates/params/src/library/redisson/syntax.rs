@@ -99,7 +99,8 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
     external: &[ExternalSetting::unless(&LEASE, &[]).usually_default()],
     templates: &[
         Template::new(&LEASE, "config.setLockWatchdogTimeout({});").when(Params::renews),
-        Template::new(&LEASE, ".lock({}, TimeUnit.MILLISECONDS)").when(|it| it.max_wait.is_none()),
+        Template::new(&LEASE, ".lock({}, TimeUnit.MILLISECONDS)")
+            .when(|lock| lock.max_wait.is_none() && !lock.workload.is_scheduled()),
     ],
     ..ConfigSyntax::new(Dialect::Java)
 };

@@ -149,7 +149,7 @@ pub fn late_write(client: ClientId) -> LabelVariants {
 /// Labels the last overwrite, which is by `writer`, with the `victims` whose writes are lost by now.
 pub fn lost_update(victims: &[ClientId], writer: ClientId) -> LabelVariants {
     match victims {
-        [] => label_variants(["overwritten, and restored later", "overwritten", "lost"]),
+        [] => label_variants(["overwritten, and restored later", "overwritten"]),
         [one] => {
             vec![
                 format!("{one}’s write is lost: {writer} never read it"),

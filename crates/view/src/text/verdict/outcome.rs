@@ -13,6 +13,9 @@ use super::{VerdictWriter, sentence};
 use crate::text::names::{join_with_and, sentence_case};
 use crate::text::phrases::{describe_rejection, format_approx, format_duration, next_token_suffix};
 
+/// The time by which a waiter must stop before its time limit for that to be worth explaining.
+const SHORTENED_WAIT: Duration = Duration::from_millis(500);
+
 impl VerdictWriter<'_> {
     pub(super) fn rival(&self, client: ClientId, rival: &Rival) -> String {
         let (backend, profile) = (self.service.backend, self.setup.profile());
@@ -70,7 +73,12 @@ impl VerdictWriter<'_> {
                         " after {attempts} attempts, which take only {}",
                         format_approx(wait)
                     ),
-                    (Some(wait), None) => format!(" after {}", format_duration(wait)),
+                    (Some(limit), None) if wait + SHORTENED_WAIT <= limit => format!(
+                        " after only {} of its {} limit",
+                        format_approx(wait),
+                        format_duration(limit)
+                    ),
+                    (Some(limit), None) => format!(" after {}", format_duration(limit)),
                     _ => String::new(),
                 };
                 let state = match blocker {

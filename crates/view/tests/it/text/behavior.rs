@@ -26,7 +26,7 @@ struct Subject<'a> {
 struct Claim(&'static [&'static str], fn(&Subject) -> bool);
 
 const CLAIMS: [Claim; 8] = [
-    Claim(&["polls only"], |step| {
+    Claim(&["polls only", "poll only"], |step| {
         step.last_sleep().is_none_or(|sleep| sleep <= step.longest_poll())
     }),
     Claim(&["lease would have expired"], |step| step.last_sleep() > Some(step.longest_poll())),
@@ -122,6 +122,17 @@ fn events_show_each_poll_retry_and_renewal_that_a_step_claims() {
         let explanation = explain(&run);
         let (verdict, tenure) = (verdict(&run, &explanation), explanation.chain.tenure);
         let holder = run.attempts().find(|attempt| tenure.is_some() && attempt.tenure == tenure);
+        // A note on downtime is about the client that ends it.
+        let waiter = run
+            .longest_idle_interval()
+            .and_then(|idle| run.attempts().find(|next| next.acquired_at == Some(idle.to)));
+        let notes = waiter
+            .into_iter()
+            .flat_map(|waiter| verdict.notes.iter().map(move |note| (waiter, note)));
+        let mut sentences: Vec<(ClientId, Time, &String)> = notes
+            .filter(|(_, note)| note.contains("waiter"))
+            .filter_map(|(waiter, note)| Some((waiter.id, waiter.acquired_at?, note)))
+            .collect();
         for (step, text) in explanation.chain.steps.iter().zip(&verdict.steps) {
             let client = match step.kind {
                 StepKind::Fault(_) => continue,
@@ -132,11 +143,12 @@ fn events_show_each_poll_retry_and_renewal_that_a_step_claims() {
                 | StepKind::Rival(client, _)
                 | StepKind::Ending(client, _) => client,
             };
-            let subject =
-                Subject { run: &run, client, at: run.trace.events[step.event].at, holder };
+            sentences.push((client, run.trace.events[step.event].at, &text.text));
+        }
+        for (client, at, text) in sentences {
+            let subject = Subject { run: &run, client, at, holder };
             for (Claim(phrases, holds), hits) in CLAIMS.iter().zip(&mut hits) {
-                let Some(phrase) = phrases.iter().find(|phrase| text.text.contains(**phrase))
-                else {
+                let Some(phrase) = phrases.iter().find(|phrase| text.contains(**phrase)) else {
                     continue;
                 };
                 *hits += 1;
