@@ -37,21 +37,28 @@ pub struct Input {
 impl Input {
     /// Combines what was read with the lock's comment and with the query string `overrides`. Each
     /// takes precedence over the one before. A key that makes no difference produces a notice, and
-    /// so does a comment that contradicts a duration in its text.
+    /// so does a comment that contradicts a duration in its text, which then keeps its value.
     pub fn new(found: Option<FoundLock>, overrides: &str) -> (Input, Vec<Notice>) {
         let comment = found.as_ref().map_or("", |lock| &lock.comment);
         let stated = Input::merge_pairs(comment, overrides);
-        let keys = keys_in(&stated);
+        let mut keys = keys_in(&stated);
         let read = found.as_ref().map(|lock| lock.query_string(keys)).unwrap_or_default();
-        let (query, mut notices) = CheckQuery::parse(&Input::merge_pairs(&read, &stated));
+        let (mut query, mut notices) = CheckQuery::parse(&Input::merge_pairs(&read, &stated));
         if notices.is_empty() {
             notices = query
                 .ignored_keys(&stated)
                 .into_iter()
                 .map(|key| Notice::NoEffect { key })
                 .collect();
-            let commented = keys.keys().filter(|key| !keys_in(overrides).contains(key));
-            notices.extend(commented.filter_map(|key| contradiction(found.as_ref()?, &query, key)));
+            for key in keys_in(comment).keys().filter(|key| !keys_in(overrides).contains(key)) {
+                if let Some(lock) = &found
+                    && let Some(notice) = contradiction(lock, &query, key)
+                {
+                    notices.push(notice);
+                    query = query.with_value(key, lock.query().lock.get(key));
+                    keys = keys.without(key);
+                }
+            }
         }
         if found.as_ref().is_some_and(|lock| !lock.kind.describes(&query.lock)) {
             notices.push(Notice::NoEffect { key: schema::LIBRARY.name });

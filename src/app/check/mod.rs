@@ -16,6 +16,7 @@ use locksim_check::input::Input;
 use locksim_check::query::{CheckQuery, KeySet};
 use locksim_check::reader::FoundLock;
 use locksim_check::text::form::CheckForm;
+use locksim_params::Notice;
 use paste::PasteBox;
 use report::{Answer, Details};
 use requests::ReportRequest;
@@ -112,7 +113,10 @@ impl CheckState {
         self.notices.set(
             mistakes
                 .iter()
-                .map(|notice| format!("In your locksim comment: {}", notice.message()))
+                .map(|notice| match notice {
+                    Notice::ContradictsCode { .. } => notice.message(),
+                    _ => format!("In your locksim comment: {}", notice.message()),
+                })
                 .collect(),
         );
         self.found.set(input.found);

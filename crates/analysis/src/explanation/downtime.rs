@@ -20,7 +20,7 @@ pub(super) struct Downtime {
     pub faults: Vec<Fault>,
     /// The index in [`Run::tenures`] of the last tenure that began before it.
     pub last_tenure: Option<usize>,
-    /// The candidate whose start begins the downtime, if there has been no leader for a while by then.
+    /// The [`late_candidate`], if there is one.
     pub late_candidate: Option<ClientId>,
     /// The mechanisms that prolonged the downtime, in the order in which they took effect.
     pub causes: Vec<DowntimeCause>,
@@ -146,7 +146,8 @@ fn sleep_cause(run: &Run, waiter: &ClientAttempt) -> Option<DowntimeCause> {
     is_denied.then_some(DowntimeCause::NoNotification)
 }
 
-fn late_candidate(run: &Run, downtime: Interval) -> Option<ClientId> {
+/// Returns the candidate whose start begins `downtime`, if there has been no leader for a while by then.
+pub fn late_candidate(run: &Run, downtime: Interval) -> Option<ClientId> {
     let leaders =
         run.attempts().filter(|leader| leader.acquired_at.is_some_and(|at| at <= downtime.from));
     let uncounted = downtime.from.since(leaders.map(|leader| leader.hold_ended_at).max()?);

@@ -16,7 +16,7 @@ mod tone;
 mod topic;
 
 pub use chain::Chain;
-pub use downtime::DowntimeCause;
+pub use downtime::{DowntimeCause, late_candidate};
 pub use headline::{Headline, LeaderCondition};
 use locksim_model::engine::StepBudget;
 use locksim_model::{OutcomeClass, Property, WorkloadKind};

@@ -7,7 +7,7 @@ use locksim_params::{Key, Params, PoolMode, RenewalChoice, ShutdownMode, schema}
 use locksim_view::Resource;
 
 use super::requirement::RequiredValues;
-use super::tuning::lease_limits_hold;
+use super::tuning::{lease_limits_hold, lease_to_hold_ratio};
 use super::waiting::with_skew_protection;
 use crate::finding_id::FindingId;
 use crate::query::{CheckQuery, Setting, default_lock, is_configurable};
@@ -98,7 +98,9 @@ impl Advice {
             JobTrigger::FixedDelay if has_option => lock.every,
             JobTrigger::FixedDelay | JobTrigger::FixedRate => rate_limiting_hold(lock.every),
         };
-        let lease = if lease_limits_hold(&query.run()) { lock.lease.max(hold) } else { lock.lease };
+        let covering = hold * lease_to_hold_ratio(&query.run());
+        let lease =
+            if lease_limits_hold(&query.run()) { lock.lease.max(covering) } else { lock.lease };
         Advice::of(
             &query.with_settings(Params { lease, ..lock }),
             &schema::HOLD,

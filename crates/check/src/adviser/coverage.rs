@@ -21,6 +21,9 @@ pub enum SkipReason {
     /// An instance can be so late that the key of its period has expired, which never happens in
     /// the model.
     PeriodKeyExpiry,
+    /// An instance can start after the first renewal has ended the minimum hold, which never happens
+    /// in the model.
+    RenewalEndsHold,
     /// The lock has something that the model does not.
     Unmodeled(Unmodeled),
     /// The requirement has no meaning for this lock.

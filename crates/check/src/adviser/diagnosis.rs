@@ -15,7 +15,7 @@ use super::finding::Finding;
 use super::requirement::{Measurement, RequiredValues, Requirement};
 use super::risks::risks;
 use super::rounding::round_up;
-use super::tuning::outlasts_release;
+use super::tuning::{lease_to_hold_ratio, outlasts_release};
 use crate::finding_id::{FindingId, Severity};
 use crate::query::{CheckQuery, KeySet, RequirementKey, Store, differs_from_default};
 
@@ -276,6 +276,11 @@ impl Diagnosis {
         let may_be_job =
             query.unmodeled.contains(Unmodeled::Scheduler) && !query.lock.workload.repeats();
         let has_expiring_key = query.lock.library == Some(LibraryId::Laravel) && query.lock.once;
+        let outlasts_real_hold = || {
+            let ratio = lease_to_hold_ratio(&lock);
+            let kept = lock.edit(|it| it.hold = it.hold.min(it.lease / ratio));
+            ratio > 1 && required.measure(requirement, &kept).fails()
+        };
         if measurement.limit.duration == LimitValue::Unknown
             && !required.is_refuted(requirement, &lock)
         {
@@ -285,6 +290,8 @@ impl Diagnosis {
             && required.late_start() >= Some(LARAVEL_PERIOD_KEY)
         {
             Err(SkipReason::PeriodKeyExpiry)
+        } else if requirement == Requirement::Skew && !measurement.fails() && outlasts_real_hold() {
+            Err(SkipReason::RenewalEndsHold)
         } else if requirement == Requirement::FailoverTime
             && measurement.fails()
             && self.recovers_on_schedule(&measurement)

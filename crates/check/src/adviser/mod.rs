@@ -47,7 +47,7 @@ use propose::propose;
 use requirement::RequiredValues;
 pub use requirement::{Measurement, Requirement, effective_settings, with_margin};
 pub use tradeoff::{LeaseTradeoff, lease_tradeoffs};
-pub use tuning::drift_tolerance;
+pub use tuning::{drift_tolerance, lease_to_hold_ratio};
 
 pub use crate::finding_id::{FindingId, Severity};
 use crate::query::{CheckQuery, RequirementKey, Setting, changed_settings};

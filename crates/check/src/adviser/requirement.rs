@@ -206,7 +206,9 @@ impl RequiredValues {
             (Requirement::Pause, RequiredValues { pause: padded.pause, ..self }),
             (Requirement::Outage, RequiredValues { outage: padded.outage, ..self }),
         ];
-        let tight = one_at_a_time.into_iter().find(|(_, it)| *it != self && !it.is_met_by(lock));
+        let tight = one_at_a_time.into_iter().find(|(requirement, it)| {
+            *it != self && !self.waived.contains(*requirement) && !it.is_met_by(lock)
+        });
         Some(tight.map_or(unmet, |(requirement, _)| requirement))
     }
 

@@ -108,7 +108,7 @@ impl Tuning {
         let interval = params.interval.or(self.max_interval.finite());
         lock.edit(|it| {
             if lease_limits_hold(&lock) {
-                it.hold = it.hold.min(it.lease);
+                it.hold = it.hold.min(it.lease / lease_to_hold_ratio(&lock));
             }
             if is_configurable(params, &schema::INTERVAL) {
                 it.interval = interval.map(|it| it.min(self.max_interval).min(third));
@@ -162,6 +162,20 @@ impl Tuning {
 /// before it releases the lock, and keeps renewing it meanwhile.
 pub fn lease_limits_hold(lock: &Resolved) -> bool {
     !lock.setup().has_renewals() || lock.params().library_field(&schema::HOLD).is_some()
+}
+
+/// Returns how many times as long as the minimum hold the lease must be, if it limits the hold.
+///
+/// At each renewal, ShedLock's `KeepAliveLockProvider` subtracts half the lease from the hold. With
+/// `usingDbTime()`, the release counts the remainder from the acquisition, so the first renewal ends
+/// the hold. The model leaves that out.
+pub fn lease_to_hold_ratio(lock: &Resolved) -> u64 {
+    let setup = lock.setup();
+    if setup.profile().enforces_min_hold() && setup.has_renewals() && lock.params().db_time {
+        2
+    } else {
+        1
+    }
 }
 
 /// Returns by how many percent a waiter's clock may run faster than the leader's, if waiters time

@@ -7,6 +7,7 @@ use locksim_params::{Resolved, ranges, schema};
 
 use super::requirement::{RequiredValues, Requirement};
 use super::rounding::{DurationGrid, SECOND};
+use super::tuning::lease_to_hold_ratio;
 use crate::query::CheckQuery;
 
 /// Returns `lock` with a minimum hold that suits its job, or with enough attempts for a waiter.
@@ -27,7 +28,7 @@ pub fn with_hold_and_attempts(lock: &Resolved, required: RequiredValues) -> Reso
 
 /// Returns `lock` with this minimum hold, and with a lease that does not cut it short.
 fn with_covered_hold(lock: &Resolved, hold: Duration) -> Resolved {
-    lock.edit(|it| (it.hold, it.lease) = (hold, it.lease.max(hold)))
+    lock.edit(|it| (it.hold, it.lease) = (hold, it.lease.max(hold * lease_to_hold_ratio(lock))))
 }
 
 /// Returns `lock` with a minimum hold that ends within its period, and that keeps a late instance

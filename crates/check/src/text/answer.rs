@@ -242,6 +242,7 @@ pub fn unchecked(diagnosis: &Diagnosis) -> Vec<Unchecked> {
             | SkipReason::NotApplicable
             | SkipReason::TimerAlignment
             | SkipReason::PeriodKeyExpiry
+            | SkipReason::RenewalEndsHold
             | SkipReason::UnknownLimit => None,
         };
         Unchecked {
@@ -294,6 +295,7 @@ pub fn describe_reason(reason: SkipReason, query: &CheckQuery) -> String {
         SkipReason::UnknownWork => "the result depends on how long the work takes",
         SkipReason::TimerAlignment => "the job recovers in time if the timers of all instances stay close together, but not if they drift apart",
         SkipReason::PeriodKeyExpiry => "the lock of onOneServer() expires after an hour, which is not modeled",
+        SkipReason::RenewalEndsHold => "with usingDbTime(), the renewal after half of lockAtMostFor ends lockAtLeastFor, which is not modeled",
         SkipReason::UnknownLimit => "the model cannot determine the limit for these settings",
         SkipReason::NotApplicable => match query.lock.workload {
             WorkloadKind::Leader => "that does not apply to a leader",

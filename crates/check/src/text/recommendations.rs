@@ -14,7 +14,9 @@ use super::findings::{FindingText, describe_requirement};
 use super::recipes::storage_advice;
 use super::tradeoffs::{describe_gain, describe_tradeoffs};
 use super::{AdviceText, CodeSnippet, FixText};
-use crate::adviser::{Advice, Assessment, Conflict, Diagnosis, FindingId, Requirement};
+use crate::adviser::{
+    Advice, Assessment, Conflict, Diagnosis, FindingId, Requirement, lease_to_hold_ratio,
+};
 use crate::input::Input;
 use crate::query::{CheckQuery, Setting, changed_settings, keys_in};
 use crate::reader::{edit, fragment};
@@ -192,9 +194,10 @@ impl AdviceText {
         let title = match key.name {
             name::STORAGE => return storage_advice(&advice.query),
             name::HOLD if lock.schedule != JobTrigger::Cron => format!(
-                "For about one run every {} across all instances, set {}. Starts are then at least that far apart. The lease must be at least as long.",
+                "For about one run every {} across all instances, set {}. Starts are then at least that far apart. The lease must be at least {}as long.",
                 format_exact_nowrap(lock.every),
-                values()
+                values(),
+                if lease_to_hold_ratio(&advice.query.run()) > 1 { "twice " } else { "" }
             ),
             name::HOLD | name::DEADLINE => format!("In your own code, set {}.", values()),
             name::POOL if lock.pool == PoolMode::Transaction => {

@@ -130,7 +130,7 @@ fn slower_failover(current: &Diagnosis, proposed: &Diagnosis) -> Option<String> 
         .filter(|_| !proposed.query.run().setup().releases_at_shutdown);
     let rollout = release.map(|it| {
         format!(
-            " Every rollout causes the same delay unless you set {}, which needs a longer lease.",
+            " Every rollout causes the same delay unless you set {}, which may need a longer lease.",
             it.name
         )
     });

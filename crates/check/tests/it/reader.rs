@@ -275,6 +275,15 @@ fn lease_time_does_not_become_watchdog_timeout_if_renewal_is_stated() {
 }
 
 #[test]
+fn comment_that_contradicts_the_code_does_not_replace_its_value() {
+    let text = "# locksim: lease=60s work=30s\nr.lock('a', timeout=10)";
+    let (input, notices) = Input::new(locks(text).pop(), "");
+    assert_eq!(notices.len(), 1);
+    assert_eq!(input.query.lock.lease.as_millis(), 10_000);
+    assert!(!input.contradicts_text());
+}
+
+#[test]
 fn answers_are_kept_for_the_same_lock_only() {
     let (input, _) = Input::new(locks("r.lock('a', timeout=X)").pop(), "lease=45&work=3");
     assert_eq!(input.command(), "locksim check FILE lease=45 work=3");

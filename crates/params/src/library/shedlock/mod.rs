@@ -76,10 +76,11 @@ const BEHAVIOR: &str = "Each instance makes one attempt when its schedule fires.
     fixedRate or fixedDelay, the instances fire at unrelated times, so the scheduler skew can be \
     almost a whole period. Only \
     KeepAliveLockProvider renews the lock, and it stops permanently after one failure. Set \
-    usingDbTime(). Otherwise, a fast clock can expire the lock early. The model assumes that a \
-    statement fails within a second if the database is unavailable. An instance that stalls \
-    between its statement and COMMIT blocks all others, which the model leaves out; limit that \
-    with idle_in_transaction_session_timeout.";
+    usingDbTime(). Otherwise, a fast clock can expire the lock early. With it, the first renewal \
+    ends lockAtLeastFor, which the model leaves out, so keep that within half of lockAtMostFor. \
+    The model assumes that a statement fails within a second if the database is unavailable. An \
+    instance that stalls between its statement and COMMIT blocks all others, which is not modeled \
+    either; limit that with idle_in_transaction_session_timeout.";
 
 pub const UNMODELED_OPTIONS: &[&str] = &["initialDelay", "zone", "the DataSource’s timeouts"];
 

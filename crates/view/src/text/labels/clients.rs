@@ -168,12 +168,13 @@ pub fn hung_client(renewer: Option<&str>) -> LabelVariants {
     renewal.into_iter().flatten().chain(["hangs".into()]).collect()
 }
 
-/// Labels an interval of downtime.
-pub fn downtime(idle: Interval) -> LabelVariants {
-    match idle.to {
-        NEVER => label_variants(["no further progress", "no progress"]),
-        _ => vec![format!("no leader for {}", format_approx(idle.duration())), "no leader".into()],
+/// Labels an interval of downtime, which counts only from the start of a `late_candidate`.
+pub fn downtime(idle: Interval, late_candidate: Option<ClientId>) -> LabelVariants {
+    if idle.to == NEVER {
+        return label_variants(["no further progress", "no progress"]);
     }
+    let subject = late_candidate.map_or("no leader".into(), |client| format!("{client} waits"));
+    vec![format!("{subject} for {}", format_approx(idle.duration())), "no leader".into()]
 }
 
 /// The situation that a client's speech bubble expresses.

@@ -1,5 +1,6 @@
 //! Shades the intervals in which no client works, or in which several do.
 
+use locksim_analysis::explanation::late_candidate;
 use locksim_analysis::run::{Interval, NEVER, Overlap};
 use locksim_model::{Time, WorkloadKind};
 
@@ -27,7 +28,7 @@ pub fn downtime(frame: &Frame) -> Option<Drawing> {
     let color = if is_violation { ColorRole::Danger } else { ColorRole::Foreground };
     let band = Lane { top: lanes[0].bottom(), height: frame.lanes.sizes.gap }.inset(3.0);
     let area = frame.area(band, idle);
-    let texts = labels::downtime(idle);
+    let texts = labels::downtime(idle, late_candidate(run, idle));
     Some(
         rect(Layer::Background, frame.visible_area(band, idle), Style::fill(shading(color)))
             + span_label(frame, texts, area, color, idle.to.min(run.end)),
