@@ -460,7 +460,7 @@ impl Diagnosis {
             && [&schema::TRIES, &schema::RETRY]
                 .iter()
                 .all(|key| !query.lacks(key) && !query.assumed.contains(key))
-            && wait.is_none_or(|it| it + pause >= query.lock.lease)
+            && wait.is_none_or(|it| !it.is_zero() && it + pause >= query.lock.lease)
     }
 }
 

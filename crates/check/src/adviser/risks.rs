@@ -165,7 +165,9 @@ impl Scenarios<'_> {
     fn jittery_job(&self) -> Option<Resolved> {
         const SEED_COUNT: u32 = 16;
         let params = self.params();
+        // A longer period is checked as the longest that is modeled, and leaves room.
         let is_close = params.hold + SECOND / 10 > params.every
+            && params.every < *ranges::EVERY.end()
             && Requirement::Period.applies_to(self.setup())
             && skip_reason(self.query, Requirement::Period).is_none()
             && !self.required.measure(Requirement::Period, &self.base).fails();

@@ -114,7 +114,9 @@ impl Tuning {
                 it.interval = interval.map(|it| it.min(self.max_interval).min(third));
             }
             if is_configurable(params, &schema::RENEW_THRESHOLD) {
-                let lead = if self.is_exact { SECOND / 5 } else { SECOND };
+                // node-redlock deducts 1% of the lease for drift, and renews in a busy loop if that
+                // leaves no more than the threshold.
+                let lead = (lease / 50).round_up(if self.is_exact { SECOND / 5 } else { SECOND });
                 it.renew_threshold = lease.saturating_sub(lead.min(third));
             }
         })

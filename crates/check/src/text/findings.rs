@@ -291,10 +291,11 @@ impl Context<'_> {
             ),
             FindingId::HungHolder if self.is_leader() => wording(
                 "a hung leader keeps the lock",
-                format!(
-                    "Its {} keeps renewing the lease. Add a health check that restarts the leader.",
-                    renewer_name(self.params)
-                ),
+                if self.lock.profile().has_lease() {
+                    format!("Its {} keeps renewing the lease.", renewer_name(self.params))
+                } else {
+                    "Its connection stays open.".into()
+                } + " Add a health check that restarts the leader.",
             ),
             FindingId::HungHolder => wording(
                 "work that hangs keeps the lock",
