@@ -117,7 +117,7 @@ fn logs_match_incident_descriptions() {
         ),
         (
             "redbeat#218",
-            &["A’s library learns that the lock is lost"],
+            &["A’s renewal is denied because the lock is lost"],
             "aborts its work without writing",
         ),
         ("etcd#11457", &["It replaces B’s line"], "A read version 0, but the current version is 1"),

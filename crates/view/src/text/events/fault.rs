@@ -10,6 +10,7 @@ use locksim_params::Keyword;
 
 use super::Narrator;
 use crate::text::faults::message_name;
+use crate::text::library::renewer_name;
 use crate::text::names::{capitalize, format_thousands, join_with_and, server_name};
 use crate::text::phrases::{format_duration, spell_number};
 use crate::text::precision::format_exact;
@@ -26,7 +27,7 @@ impl Narrator<'_> {
             FaultAnnotation::ReleaseFailed { keeps_lock } => {
                 let result = match keeps_lock {
                     true if self.setup.profile().has_lease() => {
-                        &format!("Its {} keeps renewing the lease.", self.renewer)
+                        &format!("Its {} keeps renewing the lease.", renewer_name(self.params))
                     }
                     true => "Its connection still holds the lock.",
                     false => "It is not retried.",

@@ -5,8 +5,10 @@ use locksim_analysis::annotation::{
 };
 use locksim_model::protocol::Protocol;
 use locksim_model::{ClientId, RenewalPolicy, StorageCheckKind, Time};
+use locksim_params::library::Renewer;
 
 use super::{Narrator, repeat_count_suffix, token_suffix};
+use crate::text::library::renewer_name;
 use crate::text::names::format_instant;
 use crate::text::precision::format_exact;
 
@@ -183,9 +185,14 @@ impl Narrator<'_> {
                 "No renewal has succeeded for a whole lease, so {me}’s lock counts as lost.{ignored}"
             )
         } else if assumed {
-            format!("{me}’s {} times out and assumes the lock is lost.{ignored}", self.renewer)
+            format!(
+                "{me}’s {} times out and assumes the lock is lost.{ignored}",
+                renewer_name(self.params)
+            )
+        } else if !handled && self.params.renewer() == Renewer::Application {
+            format!("{me}’s renewal is denied because the lock is lost.{ignored}")
         } else if !handled {
-            format!("{me}’s {} learns that the lock is lost.{ignored}", self.renewer)
+            format!("{me}’s {} learns that the lock is lost.{ignored}", renewer_name(self.params))
         } else if self.setup.profile().is_timed_by_waiters() {
             format!("{me}’s library does not report the lost lock until its deadline passes.")
         } else {

@@ -14,9 +14,9 @@ use locksim_analysis::annotation::{AnnotatedEvent, Annotation, Repetition};
 use locksim_analysis::run::Overlap;
 use locksim_model::event::Token;
 use locksim_model::{ClientId, Duration, Setup, Time, WorkloadKind};
+use locksim_params::Params;
 
 pub(super) use self::omission::describe_omission;
-use super::library::renewer_name;
 use super::names::join_clients;
 use super::phrases::format_approx;
 use super::precision::format_exact;
@@ -33,9 +33,9 @@ pub enum NarrationStyle {
 
 /// Returns the description of an event, or `None` if `style` omits the event.
 pub fn describe_event(event: &AnnotatedEvent, style: NarrationStyle, run: &Run) -> Option<String> {
-    let (setup, renewer) = (run.setup(), renewer_name(run.params()));
+    let (setup, params) = (run.setup(), run.params());
     let narrator =
-        Narrator { setup, renewer, at: event.at, service_text: service_text(setup.service.kind()) };
+        Narrator { setup, params, at: event.at, service_text: service_text(setup.service.kind()) };
     match style {
         NarrationStyle::Log => event.is_step.then(|| narrator.log(&event.annotation)),
         NarrationStyle::Caption => narrator.caption(&event.annotation),
@@ -45,8 +45,7 @@ pub fn describe_event(event: &AnnotatedEvent, style: NarrationStyle, run: &Run) 
 /// The context needed to describe an event.
 struct Narrator<'a> {
     setup: &'a Setup,
-    /// What renews a lease, as in "A’s *library*".
-    renewer: &'static str,
+    params: &'a Params,
     at: Time,
     service_text: &'static ServiceText,
 }

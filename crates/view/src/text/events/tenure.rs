@@ -9,6 +9,7 @@ use locksim_model::event::{LockEndReason, Node};
 use locksim_model::ClientId;
 
 use super::{Narrator, repeat_count_suffix, token_suffix};
+use crate::text::library::renewer_name;
 use crate::text::names::{actor_name, format_instant, join_with_and};
 use crate::text::phrases::{format_duration, next_token_suffix, spell_number};
 use crate::text::services::{ReleaseText, release_text};
@@ -141,7 +142,7 @@ impl Narrator<'_> {
             GrantKind::RecreatedByRenewal if self.setup.profile().is_timed_by_waiters() => {
                 format!(
                     "{client}’s {} reacquires the lock, and {client} never learns that it was lost.",
-                    self.renewer
+                    renewer_name(self.params)
                 )
             }
             GrantKind::RecreatedByRenewal => {
@@ -167,7 +168,10 @@ impl Narrator<'_> {
                 format!("{} grants {id} the lock, but the reply is {fate}.", self.service_text.name)
             }
             GrantEffect::Reacquired => {
-                format!("{id}’s {} reacquires the lock without telling {id}.", self.renewer)
+                format!(
+                    "{id}’s {} reacquires the lock without telling {id}.",
+                    renewer_name(self.params)
+                )
             }
             GrantEffect::WorkStarted { period: Some(period), is_duplicate_job: true, .. } => {
                 format!("Client {id} finds the lock free and also starts job {period}.")
