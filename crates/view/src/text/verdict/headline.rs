@@ -62,6 +62,22 @@ impl VerdictWriter<'_> {
         if runs.any(|attempt| attempt.write_sent_at.is_some()) { "delivered" } else { "sent" }
     }
 
+    fn missed_jobs(&self, first: Period, last: Period) -> String {
+        let count = last.number() - first.number() + 1;
+        let period = self.setup.workload.period().unwrap_or_default();
+        let time = format_duration(period * count.into());
+        // Without a later email, the count would only say where the simulation stops.
+        if self.run.accepted_writes.iter().any(|email| email.write.period > Some(last)) {
+            format!(
+                "The job does not run for {time}, so {} emails are never {}",
+                spell_count(count),
+                self.missing_step(first..=last)
+            )
+        } else {
+            format!("No email arrives for at least {time}")
+        }
+    }
+
     /// Returns a headline without its final period.
     pub(super) fn headline(&self, headline: &Headline) -> String {
         let workload = self.run.workload();
@@ -125,21 +141,7 @@ impl VerdictWriter<'_> {
             Headline::JobMissed(job) => {
                 format!("Job {job}’s email is never {}", self.missing_step(*job..=*job))
             }
-            Headline::JobsMissed(first, last) => {
-                let count = last.number() - first.number() + 1;
-                let period = self.setup.workload.period().unwrap_or_default();
-                let time = format_duration(period * count.into());
-                // Without a later email, the count would only say where the simulation stops.
-                if self.run.accepted_writes.iter().any(|email| email.write.period > Some(*last)) {
-                    format!(
-                        "The job does not run for {time}, so {} emails are never {}",
-                        spell_count(count),
-                        self.missing_step(*first..=*last)
-                    )
-                } else {
-                    format!("No email arrives for at least {time}")
-                }
-            }
+            Headline::JobsMissed(first, last) => self.missed_jobs(*first, *last),
             Headline::Stepdown { clients, condition } => {
                 let when = match condition {
                     LeaderCondition::Healthy => "while healthy",
