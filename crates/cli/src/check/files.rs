@@ -2,7 +2,7 @@
 
 use std::fs::File;
 use std::io::{self, Read};
-use std::path::{Path, PathBuf};
+use std::path::{MAIN_SEPARATOR, Path, PathBuf};
 
 use ignore::WalkBuilder;
 use ignore::gitignore::{Gitignore, GitignoreBuilder};
@@ -57,13 +57,13 @@ impl SourceFile {
             }
             Err(error) => return Err(format!("{name}: {error}")),
         };
-        let shared_options = shared_options(&text, &own_path.to_string_lossy());
+        let shared_options = shared_options(&text, &with_slashes(own_path));
         Ok(SourceFile { name, text, document, shared_options })
     }
 
     /// Reads a file. Unlike a pasted text, it is not known to have a lock, so doubtful ones are left out.
     fn open(path: &Path, own_path: &Path) -> Result<SourceFile, String> {
-        let name = escape(&path.strip_prefix(".").unwrap_or(path).to_string_lossy());
+        let name = escape(&with_slashes(path.strip_prefix(".").unwrap_or(path)));
         let text =
             read_text(File::open(path)).map_err(|error| format!("cannot read {name}: {error}."))?;
         let mut file = SourceFile::new(name, own_path, text)?;
@@ -84,6 +84,11 @@ fn read_text(reader: io::Result<impl Read>) -> io::Result<String> {
     // A replacement character is three bytes, which would push a binary file over the limit.
     let replace = |chunk: &std::str::Utf8Chunk| if chunk.invalid().is_empty() { "" } else { "?" };
     Ok(bytes.utf8_chunks().flat_map(|chunk| [chunk.valid(), replace(&chunk)]).collect())
+}
+
+/// Writes `path` the same way on every system. Windows accepts slashes, and Git requires them.
+fn with_slashes(path: &Path) -> String {
+    path.to_string_lossy().replace(MAIN_SEPARATOR, "/")
 }
 
 /// Escapes what a terminal or a CI log would take for a new line or a command.
