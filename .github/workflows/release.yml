@@ -12,6 +12,19 @@ permissions:
   contents: read
 
 jobs:
+  # The tests have a job of their own, so that no test tool can touch what is published.
+  tests:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/setup
+        with:
+          cache: "false"
+      - run: cargo xtask test --only native,slow,lints
+
   site:
     runs-on: ubuntu-latest
     timeout-minutes: 90
@@ -26,7 +39,7 @@ jobs:
       - uses: ./.github/actions/setup
         with:
           cache: "false"
-      - name: Read the version, and check that a pushed tag matches it
+      - name: Read the version and its changelog, and check that a pushed tag matches it
         id: version
         run: |
           version=$(sed -n 's/^version = "\(.*\)"$/\1/p' Cargo.toml)
@@ -36,7 +49,12 @@ jobs:
           fi
           if [[ $version == *-* ]]; then prerelease=true; else prerelease=false; fi
           echo "prerelease=$prerelease" >> "$GITHUB_OUTPUT"
-      - run: cargo xtask test --only native,slow,lints
+          # A release candidate has the text of the version that it precedes.
+          awk -v title="${version%%-*}" '/^## / { wanted = $2 == title; next } wanted' CHANGELOG.md > notes.md
+          if ! grep --quiet . notes.md; then
+            echo "::error::CHANGELOG.md has no section for ${version%%-*}."
+            exit 1
+          fi
       - name: Build the npm package, which links to SITE_ADDRESS
         run: |
           cargo xtask build
@@ -54,7 +72,9 @@ jobs:
       - uses: actions/upload-artifact@v6
         with:
           name: site
-          path: site.tar.gz
+          path: |
+            site.tar.gz
+            notes.md
 
   # This suite builds nothing, so it tests exactly the files that are published. The image is that of
   # test.yml, because the layout tests depend on the browser.
@@ -81,7 +101,7 @@ jobs:
       - run: cargo xtask test --only chromium
 
   release:
-    needs: [site, chromium]
+    needs: [tests, site, chromium]
     if: github.event_name == 'push'
     timeout-minutes: 10
     runs-on: ubuntu-latest
@@ -91,7 +111,7 @@ jobs:
       - uses: actions/download-artifact@v7
         with:
           name: site
-      - run: gh release create "$GITHUB_REF_NAME" site.tar.gz --generate-notes --prerelease="$PRERELEASE"
+      - run: gh release create "$GITHUB_REF_NAME" site.tar.gz --notes-file notes.md --prerelease="$PRERELEASE"
         env:
           GH_REPO: ${{ github.repository }}
           GH_TOKEN: ${{ github.token }}
