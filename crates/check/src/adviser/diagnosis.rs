@@ -15,7 +15,7 @@ use super::finding::Finding;
 use super::requirement::{Measurement, RequiredValues, Requirement};
 use super::risks::risks;
 use super::rounding::round_up;
-use super::tuning::{lease_to_hold_ratio, outlasts_release};
+use super::tuning::{covered_hold, lease_to_hold_ratio, outlasts_release};
 use crate::finding_id::{FindingId, Severity};
 use crate::query::{CheckQuery, KeySet, RequirementKey, Store, differs_from_default};
 
@@ -277,9 +277,10 @@ impl Diagnosis {
             query.unmodeled.contains(Unmodeled::Scheduler) && !query.lock.workload.repeats();
         let has_expiring_key = query.lock.library == Some(LibraryId::Laravel) && query.lock.once;
         let outlasts_real_hold = || {
-            let ratio = lease_to_hold_ratio(&lock);
-            let kept = lock.edit(|it| it.hold = it.hold.min(it.lease / ratio));
-            ratio > 1 && required.measure(requirement, &kept).fails()
+            lease_to_hold_ratio(&lock) > 1
+                && required
+                    .measure(requirement, &lock.edit(|it| it.hold = covered_hold(&lock)))
+                    .fails()
         };
         if measurement.limit.duration == LimitValue::Unknown
             && !required.is_refuted(requirement, &lock)

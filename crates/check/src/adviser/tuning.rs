@@ -108,7 +108,7 @@ impl Tuning {
         let interval = params.interval.or(self.max_interval.finite());
         lock.edit(|it| {
             if lease_limits_hold(&lock) {
-                it.hold = it.hold.min(it.lease / lease_to_hold_ratio(&lock));
+                it.hold = covered_hold(&lock);
             }
             if is_configurable(params, &schema::INTERVAL) {
                 it.interval = interval.map(|it| it.min(self.max_interval).min(third));
@@ -178,6 +178,11 @@ pub fn lease_to_hold_ratio(lock: &Resolved) -> u64 {
     } else {
         1
     }
+}
+
+/// Returns the part of the minimum hold that the lease covers, if it limits the hold.
+pub fn covered_hold(lock: &Resolved) -> Duration {
+    lock.params().hold.min(lock.params().lease / lease_to_hold_ratio(lock))
 }
 
 /// Returns by how many percent a waiter's clock may run faster than the leader's, if waiters time
