@@ -159,6 +159,7 @@ if (npm) {
     "assets/package/index.d.ts",
     "assets/package/react.d.ts",
     "assets/generated/keys.d.ts",
+    "assets/generated/third-party-notices.txt",
     "LICENSE-APACHE",
     "LICENSE-MIT",
   ];

@@ -23,7 +23,7 @@ jobs:
       - uses: ./.github/actions/setup
         with:
           cache: "false"
-      - run: cargo xtask test --only native,slow,lints
+      - run: cargo xtask test --only native,slow,lints,dependencies
 
   site:
     runs-on: ubuntu-latest
@@ -175,7 +175,7 @@ jobs:
           rustup target add "$TARGET"
           cargo install --locked --path crates/cli --target "$TARGET" --root target/install
           target/install/bin/locksim run
-          cp LICENSE-APACHE LICENSE-MIT target/install/bin
+          cp LICENSE-APACHE LICENSE-MIT crates/cli/generated/third-party-notices.txt target/install/bin
           tar -czf "locksim-$TARGET.tar.gz" -C target/install/bin .
       - uses: actions/upload-artifact@v6
         with:

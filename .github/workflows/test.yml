@@ -43,9 +43,12 @@ jobs:
 
   dependencies:
     runs-on: ubuntu-latest
-    timeout-minutes: 15
+    timeout-minutes: 30
     steps:
       - uses: actions/checkout@v7
+      - uses: ./.github/actions/setup
+      - run: cargo xtask test --only dependencies
+      # Only this step checks the advisories.
       - uses: EmbarkStudios/cargo-deny-action@v2
         with:
           rust-version: 1.95.0

@@ -140,7 +140,7 @@ impl Suite {
                 "The prerendered site, the architecture rules, the splitter and the slow tests",
             ),
             Suite::Lints => ("lints", "rustfmt, Clippy, rustdoc, Biome and tsc"),
-            Suite::Dependencies => ("dependencies", "Dependency licenses and sources"),
+            Suite::Dependencies => ("dependencies", "Dependency licenses, sources and notices"),
             Suite::Build => ("build", "The release build in dist/, which the next two suites test"),
             Suite::Chromium => ("chromium", "Browser tests in Chromium"),
             Suite::Engines => ("engines", "Browser tests in Firefox and WebKit"),

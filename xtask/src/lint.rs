@@ -1,6 +1,8 @@
-//! Formatters, linters and type checks.
+//! Formatters, linters, type checks and the checks of the dependencies.
 
-use anyhow::Result;
+use std::path::Path;
+
+use anyhow::{Result, ensure};
 use xshell::{Shell, cmd};
 
 use crate::site::{PREVIEW_RUSTFLAGS, RUSTFLAGS_VAR};
@@ -39,11 +41,41 @@ fn lint_rust(sh: &Shell, log: &Log) -> Result<()> {
     log.run(cmd!(sh, "cargo doc --locked {workspace...} --no-deps").env("RUSTDOCFLAGS", level))
 }
 
-/// Checks the licenses and sources of the dependencies. Advisories change without a commit and
-/// require access to GitHub, so only the workflow checks them.
+/// Checks the licenses, sources and notices of the dependencies. Advisories change without a commit
+/// and require access to GitHub, so only the workflow checks them.
 pub fn check_dependencies(sh: &Shell) -> Result<()> {
     let deny = tools::cargo_deny().find_or_install(sh)?;
     step("Dependencies", |log| {
         log.run(cmd!(sh, "{deny} --workspace --locked check bans licenses sources"))
-    })
+    })?;
+    let about = tools::cargo_about().find_or_install(sh)?;
+    step("Third-party notices", |log| update_notices(sh, log, &about))
+}
+
+/// Regenerates the notices of the site and of `locksim`, and fails if that changed them.
+fn update_notices(sh: &Shell, log: &Log, about: &Path) -> Result<()> {
+    let site = ["--target", WASM_TARGET, "--no-default-features", "--features=split"];
+    let cli = [
+        "--manifest-path=crates/cli/Cargo.toml",
+        "--target=aarch64-apple-darwin",
+        "--target=x86_64-pc-windows-msvc",
+        "--target=x86_64-unknown-linux-musl",
+    ];
+    // Offline, cargo-about reads only the crates’ own files, so every machine gets the same text.
+    log.run(cmd!(sh, "cargo fetch --locked"))?;
+    let (settings, output) = ("--config=xtask/notices/about.toml", "target/notices.txt");
+    let mut stale = Vec::new();
+    for (folder, product) in [("assets", site), ("crates/cli", cli)] {
+        let generate = cmd!(sh, "{about} generate --frozen --fail {settings} {product...}");
+        log.run(generate.args(["--output-file", output, "xtask/notices/template.hbs"]))?;
+        // Git would convert the line endings that some licenses have.
+        let notices = sh.read_file(output)?.replace("\r\n", "\n");
+        let file = format!("{folder}/generated/third-party-notices.txt");
+        if sh.read_file(&file).ok().as_ref() != Some(&notices) {
+            sh.write_file(&file, notices)?;
+            stale.push(file);
+        }
+    }
+    ensure!(stale.is_empty(), "review and commit the regenerated {}", stale.join(" and "));
+    Ok(())
 }

@@ -119,6 +119,14 @@ pub fn cargo_deny() -> Tool {
     published("cargo-deny", "0.22.3", Vec::new())
 }
 
+/// Returns cargo-about, which writes the license notices of the dependencies.
+pub fn cargo_about() -> Tool {
+    // Nearly all of its time goes into comparing license texts, in the crate spdx.
+    let options = &["--features=cli", "--config=profile.release.package.spdx.opt-level=2"];
+    let package = CargoPackage::Published { options };
+    Tool { package, ..published("cargo-about", "0.9.3", Vec::new()) }
+}
+
 fn published(name: &'static str, version: &str, binaries: Vec<BinarySource>) -> Tool {
     let package = CargoPackage::Published { options: &[] };
     Tool { name, version: version.into(), binaries, package }

@@ -161,6 +161,7 @@ test("every page has the same header and footer on a small phone", { tag: "@layo
     await expect(page.getByRole("contentinfo").getByRole("link")).toHaveText([
       "Errors and symptoms",
       "Tested against real servers",
+      "Licenses",
     ]);
     const boxes = await links.evaluateAll((all) =>
       all.map((it) => it.getBoundingClientRect()).map(({ x, y }) => ({ x, y })),
