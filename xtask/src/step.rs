@@ -229,13 +229,15 @@ mod tests {
     #[test]
     fn log_has_each_command_with_its_output_and_errors() -> Result<()> {
         let sh = Shell::new()?;
+        let tests = env::current_exe()?;
         let (_, result, output) = run_logged("Test", |log| {
-            log.run(cmd!(sh, "cargo --version"))?;
-            log.run(cmd!(sh, "cargo --no-such-option"))
+            log.run(cmd!(sh, "{tests} --list log_has_each"))?;
+            log.run(cmd!(sh, "{tests} --no-such-option"))
         })?;
         assert!(result.is_err());
-        assert!(output.starts_with("$ cargo --version\ncargo 1."), "{output}");
-        assert!(output.contains("unexpected argument"), "{output}");
+        assert!(output.starts_with("$ "), "{output}");
+        assert!(output.contains("--list log_has_each\nstep::tests::log_has_each"), "{output}");
+        assert!(output.contains("Unrecognized option"), "{output}");
         Ok(())
     }
 
