@@ -8,9 +8,10 @@ use locksim_check::symptoms::Cause;
 use locksim_check::text::Report;
 use locksim_check::text::form::{CheckForm, FormField};
 use locksim_check::text::lookup::look_up;
+use locksim_model::StorageCheckKind;
 use locksim_params::library::LibrarySpec;
 use locksim_params::schema;
-use locksim_params::{KEYS, Key, Query, ValueKind};
+use locksim_params::{KEYS, Key, Params, Query, ValueKind};
 use locksim_test_support::sweep;
 
 use crate::support::{assessment, checks, query};
@@ -239,7 +240,8 @@ fn code_is_not_matched_against_messages_by_single_words() {
 #[test]
 fn every_key_changes_the_run_or_is_rejected() {
     let mut ignored = Vec::new();
-    for lock in checks().take(sweep::input_count(200).max(19)) {
+    let transaction = CheckQuery::parse("service=postgres&storage=transaction&work=40").0;
+    for lock in checks().take(sweep::input_count(200).max(19)).chain([transaction]) {
         for key in KEYS.iter().filter(|key| {
             keys_in(key.name).contains(key)
                 && !["service", "storage", "fence-reads", "manager"].contains(&key.name)
@@ -260,9 +262,12 @@ fn every_key_changes_the_run_or_is_rejected() {
                 .filter(|(input, notices)| {
                     notices.is_empty() && input.query.lock.adjusted() == input.query.lock
                 })
-                // The run has no storage check unless the lock protects data.
-                .map(|(input, _)| {
-                    (*input.query.run().setup(), input.query.lock.resolve().setup().check)
+                // The run has no storage check unless the lock protects data. That a check makes a
+                // setting harmless, as a transaction does with a pool, is itself an answer.
+                .map(|(Input { query, .. }, _)| {
+                    let unchecked = Params { storage: StorageCheckKind::Unchecked, ..query.lock };
+                    let pool = unchecked.resolve().setup().profile().is_pooled();
+                    (*query.run().setup(), query.lock.resolve().setup().check, pool)
                 })
                 .collect();
             if accepted.len() == values.len() && accepted.iter().all(|run| *run == accepted[0]) {
