@@ -24,6 +24,7 @@ fn is_exempt(note: &Note) -> bool {
         Causes(_)
             | MaskedFaults(_)
             | WithoutFaults(_)
+            | LongWorkAlone { .. }
             | DeletedOtherKey { .. }
             | RenewedOtherKey { .. }
             | RecreatedKey(_)
@@ -50,7 +51,9 @@ fn words_in_step(assumption: Assumption) -> Option<&'static str> {
 fn run_has_at_most_two_optional_notes_and_keeps_its_assumptions() {
     let mut assumptions = 0;
     let late_retry = "service=shedlock&scenario=outage&fence-reads=on&renew=on&abort=on&retry-work=on&clients=5&seed=3321082321&retry=1684.458";
-    for run in random_runs().chain(menu_runs()).chain([Run::of(&resolve_query(late_retry))]) {
+    let long_work = "service=redis&scenario=partition&renew=off&clients=4&seed=2574520302&token=incr&release=naive";
+    let listed = [late_retry, long_work].map(|query| Run::of(&resolve_query(query)));
+    for run in random_runs().chain(menu_runs()).chain(listed) {
         let explanation = explain(&run);
         let verdict = verdict(&run, &explanation);
         let (text, params) = (verdict.reason().replace('\u{a0}', " "), run.params());
