@@ -240,7 +240,12 @@ pub fn service_faults(trace: &Trace) -> Vec<ServiceFault> {
 
 /// Returns the time at which the diagram's timeline ends. `pause` is what the scenario's duration measures.
 pub fn display_end(trace: &Trace, pause: Option<PauseMeaning>) -> Time {
-    let is_relevant = |event: &&Event| extends_timeline(&event.kind);
+    // In a single update, renewals outlast all other events only if they keep a lock forever.
+    let is_single = !trace.setup.workload.kind().repeats();
+    let is_relevant = |event: &&Event| {
+        extends_timeline(&event.kind)
+            || is_single && matches!(event.kind, EventKind::Renewed { .. })
+    };
     let last = trace.events.iter().rfind(is_relevant).map_or(Time::ZERO, |event| event.at);
     // In the partition scenario, the timeline extends until the partition heals.
     let shows_partition = pause == Some(PauseMeaning::Partition);
@@ -263,7 +268,7 @@ pub fn display_end(trace: &Trace, pause: Option<PauseMeaning>) -> Time {
         return end.max(trace.end);
     }
     // Work that is still going on when the run is truncated has had no event since it began.
-    if trace.outcome.ending == RunEndReason::Truncated && !trace.setup.workload.kind().repeats() {
+    if trace.outcome.ending == RunEndReason::Truncated && is_single {
         return end.max(trace.end);
     }
     if trace.outcome.waiting.is_empty() { end } else { end + end.since(Time::ZERO) * 3 / 20 }

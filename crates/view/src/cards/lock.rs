@@ -11,10 +11,11 @@ use locksim_model::{ClientId, Duration, ServerId, Setup};
 
 use super::Emphasis::{Alert, Quiet};
 use super::{Phrase, describe_offset, format_tenths};
+use crate::diagram::text_width;
 use crate::text::{labels, server_name, service_name, service_text};
 
-/// The most tiles that have room for the whole name of a server.
-const MAX_NAMED_TILES: u8 = 5;
+/// The width that the tiles share on the narrowest screen, in pixels of a 12 px font.
+const TILES_WIDTH: f64 = 281.0;
 
 /// The card of the lock service.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -153,6 +154,11 @@ fn describe_end(LockEnd { client, reason }: LockEnd) -> String {
 
 fn key_tiles(service: &ServiceState, setup: &Setup) -> Vec<ServerTile> {
     let has_labels = setup.faults.iter().any(|fault| fault.target.server().is_some());
+    let fitting = |long: Phrase, short: &str| {
+        let width = text_width(&long.text, 12, long.emphasis != Quiet);
+        let fits = width <= TILES_WIDTH / f64::from(setup.servers());
+        if fits { long } else { long.emphasis.of(short) }
+    };
     let tile = |(id, server): (ServerId, &ServerState)| ServerTile {
         owner: server.key,
         content: match server.key {
@@ -161,9 +167,9 @@ fn key_tiles(service: &ServiceState, setup: &Setup) -> Vec<ServerTile> {
             None => Quiet.of("free"),
         },
         label: has_labels.then(|| match describe_offset(server.clock, setup) {
-            Some(offset) => Alert.of(offset),
-            None if setup.servers() > MAX_NAMED_TILES => Quiet.of(id.number().to_string()),
-            None => Quiet.of(server_name(id, setup)),
+            // A server's clock never goes back.
+            Some(offset) => fitting(Alert.of(offset), "fast"),
+            None => fitting(Quiet.of(server_name(id, setup)), &id.number().to_string()),
         }),
     };
     servers(service).map(tile).collect()

@@ -160,8 +160,13 @@ fn texts_fit_and_no_card_gains_or_loses_a_line() {
         let clocks: Vec<bool> = clients.iter().map(|client| client.clock.is_some()).collect();
         (labels, clocks, storage.memory.is_some())
     };
+    let jumps = [3, 5, 7].into_iter().flat_map(|nodes| {
+        ["0.05", "6", "71.668564", "5990", "240h"].map(|jump| {
+            format!("service=redlock&nodes={nodes}&scenario=custom&faults=jump:redis3:work:{jump}")
+        })
+    });
     let mut defects = BTreeMap::new();
-    for run in runs() {
+    for run in runs().chain(jumps.map(|query| Run::of(&resolve_query(&query)))) {
         let (first, query) = (cards_at(&run, Time::ZERO), query_string(run.params()));
         for event in run.trace.events.iter().step_by(1 + run.trace.events.len() / 100) {
             let cards = cards_at(&run, event.at);
@@ -306,7 +311,9 @@ fn assert_captions_follow_results(
 
 #[test]
 fn caption_does_not_precede_its_result() {
-    for run in runs() {
+    let renews_last =
+        resolve_query("service=redlock&scenario=hang&lease=2.309&renew=work&starts=2");
+    for run in runs().chain([Run::of(&renews_last)]) {
         let (story, axis) = (Story::new(&run), axis(&[&run], 1_080.0, Layout::Wide));
         assert_captions_follow_results(&run, story.duration_ms, |ms| story.playhead_at(ms, &axis));
         if can_pause(&run) {
