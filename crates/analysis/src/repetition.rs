@@ -2,8 +2,9 @@
 
 use std::mem::{Discriminant, discriminant};
 
+use locksim_model::causes::FaultId;
 use locksim_model::engine::OutcomeTracker;
-use locksim_model::event::{AbortReason, LockEndReason, Node, Observer as _};
+use locksim_model::event::{AbortReason, Node, Observer as _};
 use locksim_model::{ClientId, Event, EventKind, Trace};
 
 /// The number of earlier, distinct job periods that each job period is compared with. Comparing
@@ -62,18 +63,18 @@ struct EventKinds(Vec<EventClass>);
 struct EventClass {
     actor: Node,
     kind: Discriminant<EventKind>,
-    /// A revocation is the only fault that has no kind of event to itself.
-    is_revocation: bool,
+    /// The fault that takes effect with the event. Each does so once, so it is never a repetition.
+    fault: Option<FaultId>,
 }
 
 impl EventKinds {
-    fn of(events: &[Event]) -> EventKinds {
+    /// Returns the kinds of the `events` of `trace` that begin at the index `start`.
+    fn of(trace: &Trace, start: usize, events: &[Event]) -> EventKinds {
         let mut kinds = Vec::new();
-        for event in events {
-            let is_revocation =
-                matches!(event.kind, EventKind::LockEnded { reason: LockEndReason::Revoked, .. });
-            let kind =
-                EventClass { actor: event.actor, kind: discriminant(&event.kind), is_revocation };
+        for (index, event) in (start..).zip(events) {
+            let fault = trace.causes.faults.iter().find(|fault| fault.event == index);
+            let fault = fault.map(|fault| fault.id);
+            let kind = EventClass { actor: event.actor, kind: discriminant(&event.kind), fault };
             if !kinds.contains(&kind) {
                 kinds.push(kind);
             }
@@ -112,7 +113,7 @@ impl RepetitionIndex {
                 index.find_repeated_updates(&trace.events, id);
                 index.find_repeated_campaigns(&trace.events, id);
             }
-            index.find_repeated_tenures(&trace.events);
+            index.find_repeated_tenures(trace);
         }
         index
     }
@@ -139,7 +140,7 @@ impl RepetitionIndex {
         let mut current: Option<(usize, usize, Option<usize>)> = None;
         for (number, period) in (1..).zip(events[start..].chunk_by(|_, next| !starts_period(next)))
         {
-            let kinds = EventKinds::of(period);
+            let kinds = EventKinds::of(trace, start, period);
             let is_same = |(_, other): &&(usize, EventKinds)| *other == kinds;
             let recent = distinct.iter().rev().take(COMPARED_PERIODS).find(is_same);
             // A cycle can have any length, so no kind of period is described more than twice.
@@ -166,10 +167,12 @@ impl RepetitionIndex {
     }
 
     /// Marks each tenure whose kind has been described twice. That replaces the repetitions within it.
-    fn find_repeated_tenures(&mut self, events: &[Event]) {
+    fn find_repeated_tenures(&mut self, trace: &Trace) {
+        let events = &trace.events;
         let (mut described, mut current, mut start) = (Vec::new(), None, 0);
         for tenure in events.chunk_by(|_, next| !matches!(next.kind, EventKind::Granted { .. })) {
-            let (kinds, range) = (EventKinds::of(tenure), start..start + tenure.len());
+            let (kinds, range) =
+                (EventKinds::of(trace, start, tenure), start..start + tenure.len());
             if described.iter().filter(|other| **other == kinds).count() < 2 {
                 current = None;
                 described.push(kinds);

@@ -112,7 +112,11 @@ impl FreeSpace {
             let preferred = anchor - side.offset(width);
             if let Some(x) = self.nearest_free_x(preferred, width, (top, bottom), constraints) {
                 self.reserve(Rect::new(x, top, x + width, bottom), ObstacleKind::Solid);
-                let align = Align::toward(anchor, x, width);
+                let align = match Align::toward(anchor, x, width) {
+                    // A label that is beside something stays on its side.
+                    Align::Center => side,
+                    align => align,
+                };
                 return Some(PlacedLabel { x, align, text: text.clone() });
             }
         }
@@ -191,6 +195,7 @@ mod tests {
             (LabelAnchor::End(100.0), Align::Right),
             (LabelAnchor::Beside(100.0, 110.0), Align::Right),
             (LabelAnchor::Beside(10.0, 20.0), Align::Left),
+            (LabelAnchor::Start(185.0), Align::Left),
             (LabelAnchor::Start(200.0), Align::Right),
             (LabelAnchor::Middle(0.0), Align::Left),
         ] {

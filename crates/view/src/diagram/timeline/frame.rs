@@ -150,6 +150,14 @@ impl<'a> Frame<'a> {
         self.x(later.find_map(|later| later.acquired_at.or(later.skipped_at)).unwrap_or(NEVER))
     }
 
+    /// Returns where the lane of `attempt` stops being empty after its end at `at`: at the client's
+    /// next attempt or pause.
+    pub fn idle_until_x(&self, attempt: &ClientAttempt, at: Time) -> f64 {
+        let own = self.run.attempts().filter(|other| other.id == attempt.id);
+        let pause = own.flat_map(|own| &own.pauses).find(|pause| pause.to > at);
+        self.next_attempt_x(attempt).min(self.x(pause.map_or(NEVER, |pause| pause.from)))
+    }
+
     /// Returns the minimum distance between the starts of two bars, in pixels.
     ///
     /// The distance is zero unless the workload repeats, so that every bar of a short run is drawn.

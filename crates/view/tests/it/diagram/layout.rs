@@ -187,7 +187,7 @@ fn find_unanchored_label(diagram: &Diagram) -> Option<String> {
             let shows_on_both_sides = line.left < area.left - 12.0 && line.right > area.right;
             (line.center().y - y).abs() < 0.01
                 && line.intersects(area)
-                && (shade == Shade::Hatch || shows_on_both_sides)
+                && (shade == Shade::Hatch || line.top == line.bottom && shows_on_both_sides)
         };
         let has_dot = |left: f64, right: f64| {
             diagram.shapes.iter().any(|shape| {
@@ -300,9 +300,25 @@ fn random_runs_play_in_8_to_14_seconds_without_layout_defects() {
 }
 
 #[test]
-fn marker_stays_near_its_event_if_skipped_jobs_fill_every_row() {
-    let query = "service=consul&workload=cron&scenario=hang&storage=fencing&every=1.565&hold=0.657374&clients=5";
-    assert_eq!(check_run(&Run::of(&resolve_query(query))), Ok(()));
+fn runs_that_once_had_a_layout_defect_have_none() {
+    for query in [
+        // Skipped jobs fill every row of the markers.
+        "service=consul&workload=cron&scenario=hang&storage=fencing&every=1.565&hold=0.657374&clients=5",
+        // The steps are about job 2, which differs from job 1 only in a delay.
+        "service=postgres&workload=cron&scenario=custom&fence-reads=on&hold=0.5\
+         &faults=delay:A-storage:write~1.803:4.5&nodes=3&retry=50&lag=65&clock=slew&slew=32248",
+        // The label of a read is pushed toward its dot.
+        "scenario=custom&storage=fencing&fence-reads=on&lease=3&renew=on&work=10.588&clients=4&latency=13",
+        // A pause begins soon after a skipped job, or after an abort.
+        "service=consul&workload=cron&scenario=custom&every=3.846&hold=1.5&clients=4\
+         &faults=failover:service:5.5,pause:C:6.5:16,forget:service:checked~1.25:20",
+        "scenario=custom&storage=conditional&renew=work&check=on&abort=on&work=11.115\
+         &faults=pause:A:10.25:2,split:A:acquired~1.679591",
+        // The line of a grant crosses a label.
+        "service=redlock&scenario=delay&lease=2.041005&check=on&jitter=1159.045&seed=4124587444",
+    ] {
+        assert_eq!(check_run(&Run::of(&resolve_query(query))), Ok(()), "{query}");
+    }
 }
 
 #[test]

@@ -160,7 +160,7 @@ pub fn skip(frame: &Frame, lane: Lane, client: &ClientAttempt) -> Option<Drawing
             .at_y(lane.bottom() + 1.0)
             .anchored(LabelAnchor::Start(center.x - 4.0))
             .sized(SMALL_FONT_SIZE);
-        let mut places = vec![beside.between(center.x, frame.next_attempt_x(client) - 4.0)];
+        let mut places = vec![beside.between(center.x, frame.idle_until_x(client, at) - 4.0)];
         places.extend(
             (client.started_at == Time::ZERO)
                 .then_some(Label { texts: labels::skipped_job(None), ..below }),
@@ -187,7 +187,7 @@ pub fn abort(
         let name = Label::in_bar(
             frame,
             labels::abort(frame.run, client, reason),
-            lane.between(x + 3.0, frame.next_attempt_x(client) + 2.0),
+            lane.between(x + 3.0, frame.idle_until_x(client, at) + 2.0),
             color,
         );
         let name = name.max_offset(3.0).on(ColorRole::Background);
