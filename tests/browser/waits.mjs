@@ -1,6 +1,6 @@
-// Compares the load times of two builds on a slow phone, alternating between them:
+// Measures the load times on a slow phone. Given several builds, it alternates between them:
 //
-//   node tests/browser/waits.mjs OLD_DIST NEW_DIST [ROUNDS]
+//   node tests/browser/waits.mjs DIST...
 //
 // "link" is the time from opening a shared link until its diagram and verdict appear, and
 // "controls" is the time until its controls work. "tap" is the time from the first tap on Play,
@@ -20,6 +20,7 @@ import { launch, median } from "./measure.mjs";
 const PHONE = { viewport: { width: 390, height: 664 }, isMobile: true, hasTouch: true };
 const NETWORK = { offline: false, latency: 150, downloadThroughput: 1_600_000 / 8, uploadThroughput: 750_000 / 8 };
 const READING_MS = 5_000;
+const ROUNDS = 5;
 
 /** Serves a copy of a site like GitHub Pages does: gzipped and cached for ten minutes. */
 async function host(site) {
@@ -99,19 +100,21 @@ const BENCHMARKS = {
   ),
 };
 
-const [before, after, rounds = 7] = process.argv.slice(2);
-if (!after) throw new Error("usage: node waits.mjs OLD_DIST NEW_DIST [ROUNDS]");
-const urls = [await host(before), await host(after)];
+const sites = process.argv.slice(2);
+if (sites.length === 0) throw new Error("usage: node waits.mjs DIST...");
+const urls = await Promise.all(sites.map(host));
 const browser = await launch();
 for (const [name, act] of Object.entries(BENCHMARKS)) {
-  const times = [[], []];
-  for (let round = 0; round < 2 * rounds; round++) {
-    const page = await browser.newPage(PHONE);
-    await act(page, urls[round % 2]);
-    times[round % 2].push(Math.round(await page.evaluate(() => self.waited)));
-    await page.close();
+  const times = sites.map(() => []);
+  for (let round = 0; round < ROUNDS; round++) {
+    for (const [index, url] of urls.entries()) {
+      const page = await browser.newPage(PHONE);
+      await act(page, url);
+      times[index].push(Math.round(await page.evaluate(() => self.waited)));
+      await page.close();
+    }
   }
-  const [old, now] = times.map(median);
-  console.log(`${name}: old ${old} ms (${times[0]}), new ${now} ms (${times[1]}), ratio ${(now / old).toFixed(2)}`);
+  const results = sites.map((site, index) => `${site} ${median(times[index])} ms (${times[index]})`);
+  console.log(`${name}: ${results.join(", ")}`);
 }
 await browser.close();
