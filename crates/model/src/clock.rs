@@ -42,7 +42,7 @@ impl Ppm {
     }
 
     /// Returns how long a clock with this drift rate takes to get ahead by `gain`.
-    pub(crate) fn time_to_gain(self, gain: Duration) -> Duration {
+    pub fn time_to_gain(self, gain: Duration) -> Duration {
         if self.0 == 0 { Duration::FOREVER } else { gain * MILLION / u64::from(self.0) }
     }
 

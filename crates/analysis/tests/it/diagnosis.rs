@@ -1,7 +1,7 @@
 //! Tests that the diagnosis finds the causes of each violation.
 
 use locksim_analysis::diagnose;
-use locksim_analysis::diagnosis::{candidate_causes, rerun_without, without_causes};
+use locksim_analysis::diagnosis::{candidate_causes, is_violated, rerun_without, without_causes};
 use locksim_model::{EventKind, Outcome, OutcomeClass, Property, ServiceKind, Trace, WorkloadKind};
 use locksim_params::Keyword;
 use locksim_test_support::{SimulatedRun, any_setups, query_string, run, run_query, sample, sweep};
@@ -40,11 +40,15 @@ fn run_with_starved_client_or_no_writes_is_not_safe() {
 
 #[test]
 fn causes_are_minimal_and_removing_them_eliminates_violation() {
-    for params in sample(any_setups()).take(sweep::input_count(3_000)) {
-        let SimulatedRun { resolved, trace } = run(params);
+    // Without the failover, the write is still late, but tokens then rule out a loss.
+    let protected = run_query(
+        "service=redis&scenario=failover&storage=fencing&fence-reads=on&token=incr&renew=off&work=30",
+    );
+    let random = sample(any_setups()).take(sweep::input_count(3_000)).map(run);
+    for SimulatedRun { resolved, trace } in random.chain([protected]) {
         let (diagnosis, query) = (diagnose(&resolved, &trace), resolved.print());
         let persists = |property: Property, causes: &[_]| {
-            property.occurred_in(&Outcome::of(&rerun_without(&resolved, &trace, causes)))
+            is_violated(property, &Outcome::of(&rerun_without(&resolved, &trace, causes)))
         };
         for finding in &diagnosis.findings {
             assert!(!persists(finding.property, &finding.causes), "{query}");

@@ -6,8 +6,8 @@ use locksim_model::fault::ClockDirection;
 use locksim_model::service::LeaseClock;
 use locksim_model::trace::SpanKind;
 use locksim_model::{
-    ClientId, Event, EventKind, Fault, Outcome, OutcomeClass, RunEndReason, ServiceKind, Start,
-    Time,
+    ClientId, Event, EventKind, Extent, Fault, Outcome, OutcomeClass, RunEndReason, ServiceKind,
+    Start, Time,
 };
 use locksim_params::Params;
 use locksim_test_support::{SimulatedRun, custom_setups, run, seconds, seeded, update_setups};
@@ -56,7 +56,13 @@ fn end_of_faults(trace: &SimulatedRun) -> Time {
             client_events.map(|event| event.at + offset).max()
         }
     };
-    let end_time = |fault: &Fault| start_time(fault).map(|at| at + fault.duration());
+    // If clients compare their clocks, a slew is in effect until it is complete.
+    let slew = trace.setup.slew.filter(|_| trace.setup.profile().uses_client_clocks());
+    let duration = |fault: &Fault| match (fault.extent, slew) {
+        (Extent::By(amount), Some(rate)) => rate.time_to_gain(amount),
+        _ => fault.duration(),
+    };
+    let end_time = |fault: &Fault| start_time(fault).map(|at| at + duration(fault));
     trace.setup.faults.iter().filter_map(end_time).max().unwrap_or(Time::ZERO)
 }
 

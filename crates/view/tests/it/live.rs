@@ -62,6 +62,7 @@ fn random_pauses() -> impl Iterator<Item = Paused> {
         "service=redlock&storage=conditional&renew=off&retry-work=on&work=1.133566&clients=5&jitter=43.004&seed=3913694138&retry=60000",
         "service=kubernetes&abort=on&clients=5&jitter=808.757&seed=2308268082",
         "service=kubernetes&lease=2.75&deadline=3.1&starts=0.475&worst-backoff=on",
+        "service=redlock&storage=value&fence-reads=on&renew=work&work=0&clients=5&jitter=5000&seed=2035750069&nodes=3",
     ];
     (listed.map(resolve_query).into_iter())
         .chain(random.filter(|run| can_pause(&Run::of(run))).take(sweep::input_count(1_500)))
@@ -168,7 +169,8 @@ fn clock_never_goes_back_or_stalls() {
     }
 }
 
-/// Asks the model about pauses that the clock has not tried.
+/// Asks the model about pauses that the clock has not tried. If another client is still trying when
+/// the clock stops, a longer pause can end differently, and the caption says so.
 #[test]
 fn clock_stops_at_a_lost_update_or_where_a_longer_pause_changes_nothing() {
     for Paused { run, live } in random_pauses() {
@@ -180,7 +182,8 @@ fn clock_stops_at_a_lost_update_or_where_a_longer_pause_changes_nothing() {
         };
         let (stop, whole) = (live.pause_at(f64::MAX), run.params().pause);
         let at_stop = outcome(stop);
-        if at_stop.lost_updates == 0 {
+        let says_so = live.playhead_at(f64::MAX).caption.contains("has not finished");
+        if at_stop.lost_updates == 0 && !says_so {
             for longer in [(stop + whole) / 2, whole, whole * 2] {
                 assert_eq!(
                     writes(&outcome(longer)),
