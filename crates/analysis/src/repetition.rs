@@ -110,7 +110,7 @@ impl RepetitionIndex {
             index.find_repeated_periods(trace);
         } else if workload.is_leader() {
             for id in trace.setup.client_ids() {
-                index.find_repeated_updates(&trace.events, id);
+                index.find_repeated_updates(trace, id);
                 index.find_repeated_campaigns(&trace.events, id);
             }
             index.find_repeated_tenures(trace);
@@ -215,11 +215,11 @@ impl RepetitionIndex {
 
     /// Marks each update whose result is that of the previous one, or has been described twice, as
     /// when two leaders keep rejecting each other's writes.
-    fn find_repeated_updates(&mut self, events: &[Event], me: ClientId) {
+    fn find_repeated_updates(&mut self, trace: &Trace, me: ClientId) {
         let mut tracker = OutcomeTracker::default();
         let (mut update, mut previous, mut current) = (Vec::new(), None, None);
         let mut described = Vec::new();
-        for (index, event) in events.iter().enumerate() {
+        for (index, event) in trace.events.iter().enumerate() {
             match event.kind {
                 EventKind::WriteAccepted { write, .. } | EventKind::WriteRejected { write, .. }
                     if write.client == me =>
@@ -233,7 +233,10 @@ impl RepetitionIndex {
                         is_stale,
                     );
                     let is_same = previous.replace(result) == Some(result);
-                    if is_same || described.iter().filter(|other| **other == result).count() >= 2 {
+                    let is_known = described.iter().filter(|other| **other == result).count() >= 2;
+                    let is_delayed =
+                        trace.causes.write_at(index).is_some_and(|sent| sent.fault.is_some());
+                    if (is_same || is_known) && !is_delayed {
                         let (first, count, varies, overwrites) =
                             current.get_or_insert((update[0], 0, false, 0));
                         (*count, *varies) = (*count + 1, *varies || !is_same);

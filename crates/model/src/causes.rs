@@ -7,7 +7,7 @@ use std::ops::Index;
 
 use crate::activity::{Activity, Blocker};
 use crate::fact::{AbandonReason, Lease, MessageFate, MessageHeader, MessageTopic};
-use crate::fault::{Fault, OutageMode};
+use crate::fault::{Fault, OutageMode, Route};
 use crate::node::{Attempt, ClientId, ServerId};
 use crate::time::{Duration, Interval, Time};
 
@@ -171,6 +171,10 @@ pub struct FailedMessages {
     pub first: Time,
     /// The time of the last failure.
     pub last: Time,
+    /// Whether a later message fails too. The copies that go to several servers count as one.
+    pub is_repeated: bool,
+    /// The route of the first failure, with its server.
+    pub(crate) first_route: Route,
 }
 
 /// A lease period and its nominal end.

@@ -377,6 +377,7 @@ impl Recorder {
         fault: Option<FaultId>,
     ) {
         let Some(fault) = fault else { return };
+        let route = header.route;
         if let Route::ToService(server) | Route::FromService(server) = &mut header.route {
             *server = self.causes[fault].fault.target.server().filter(|_| self.profile.servers > 1);
         }
@@ -385,7 +386,10 @@ impl Recorder {
         match current
             .find(|streak| (streak.header, streak.fate, streak.fault) == (header, fate, fault))
         {
-            Some(streak) => streak.last = at,
+            Some(streak) => {
+                streak.last = at;
+                streak.is_repeated |= route == streak.first_route && streak.first < at;
+            }
             None => streaks.push(FailedMessages {
                 header,
                 fate,
@@ -393,6 +397,8 @@ impl Recorder {
                 next_event: self.events.len(),
                 first: at,
                 last: at,
+                is_repeated: false,
+                first_route: route,
             }),
         }
     }

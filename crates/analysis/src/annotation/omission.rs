@@ -147,7 +147,7 @@ fn is_news(run: &Run, streak: &FailedMessages) -> bool {
         return true;
     }
     let is_announced =
-        run.trace.causes[streak.fault].topic == Some(header.topic) && streak.first == streak.last;
+        run.trace.causes[streak.fault].topic == Some(header.topic) && !streak.is_repeated;
     let tenure = || {
         let mut attempts = run.attempts();
         run.tenures.get(

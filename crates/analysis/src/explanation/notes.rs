@@ -151,6 +151,8 @@ pub struct DowntimeNote {
 /// How much a reader would miss a note that the explanation can do without.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Priority {
+    /// It says for how long no leader works, which is what a leader's run is measured by.
+    Highest,
     /// It says why the outcome is as good or as bad as it is.
     High,
     /// It says what the outcome costs.
@@ -180,6 +182,9 @@ impl Note {
             | Violation { .. }
             | Assumption(_)
             | Truncated => None,
+            Downtime(DowntimeNote { is_without_leader: true, duration: Some(_), .. }) => {
+                Some(Priority::Highest)
+            }
             FencingGap
             | LuckyTiming(_)
             | UnguardedWrite(_)

@@ -46,7 +46,7 @@ fn losses_on_a_silent_connection_are_one_streak() {
         .iter()
         .filter(|streak| streak.header.topic == MessageTopic::Renewal)
         .collect();
-    assert!(matches!(renewals[..], [streak] if streak.first < streak.last), "{renewals:?}");
+    assert!(matches!(renewals[..], [streak] if streak.is_repeated), "{renewals:?}");
 }
 
 #[test]

@@ -282,7 +282,12 @@ impl Holder<'_> {
     /// Returns why `fault`, which stops the holder's renewals, lets `period` pass.
     fn silence(&self, fault: &ObservedFault, period: LeasePeriod) -> ExpiryCause {
         let (kind, span) = (fault.fault.kind, fault.span);
-        if span.duration() >= self.run.setup().granted_lease() || fault.topic.is_some() {
+        // An old primary confirms renewals, so the holder sees no reason to retry.
+        let is_unnoticed = kind == FaultKind::SplitBrain;
+        if span.duration() >= self.run.setup().granted_lease()
+            || fault.topic.is_some()
+            || is_unnoticed
+        {
             ExpiryCause::Silenced(kind)
         } else if span.contains(period.until) {
             ExpiryCause::Remainder(kind, period.until.since(span.from))

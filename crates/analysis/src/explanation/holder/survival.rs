@@ -21,7 +21,10 @@ impl Holder<'_> {
             .filter(|last| !matches!(last.activity, Activity::Waiting(_)))
             .and_then(|last| last.fault);
         let halt = last.map(|id| self.fault(id)).or(self.exit()).or(self.leak());
-        let fault = halt.filter(|_| is_stuck).or(self.threat());
+        // That a lock withstands a change of a clock does not explain why it never ends.
+        let threat =
+            self.threat().filter(|threat| !(is_stuck && threat.fault.kind.is_clock_change()));
+        let fault = halt.filter(|_| is_stuck).or(threat);
         let mut disruption = match fault {
             Some(fault) => Some(self.disruption(fault, self.stops_renewals(fault))),
             None if is_stuck => None,

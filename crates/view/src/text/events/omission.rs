@@ -65,7 +65,8 @@ fn describe_streak(streak: FailedMessages, trace: &Trace) -> String {
         MessageFate::Refused => format!("is refused during the {fault}"),
         MessageFate::Misdirected => "is sent to the old primary".into(),
     };
-    let repeats = (streak.first < streak.last)
+    let repeats = streak
+        .is_repeated
         .then(|| format!(", and so is every later one until {}", format_instant(streak.last)));
     format!("{message} {fate}{}.", repeats.unwrap_or_default())
 }

@@ -54,7 +54,7 @@ pub fn lost_messages(streak: &FailedMessages, setup: &Setup) -> LabelVariants {
             | MessageTopic::Write,
         ) => ["request", "requests"],
     };
-    let (noun, verb) = if streak.first < streak.last { (many, "are") } else { (one, "is") };
+    let (noun, verb) = if streak.is_repeated { (many, "are") } else { (one, "is") };
     let fate = if streak.fate == MessageFate::Refused { "refused" } else { "lost" };
     let subject = match route {
         Route::FromService(_) | Route::FromStorage => format!("the {noun} to {client}"),

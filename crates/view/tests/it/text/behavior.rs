@@ -84,7 +84,9 @@ impl Subject<'_> {
             if matches!(streak.header.route, Route::ToService(_))
                 && streak.fate != MessageFate::Retransmitted
             {
-                failures.extend([streak.first, streak.last]);
+                failures.extend(
+                    [streak.first].into_iter().chain(streak.is_repeated.then_some(streak.last)),
+                );
             }
         }
         failures.retain(|at| Some(*at) >= holder.released_at);
@@ -98,7 +100,9 @@ impl Subject<'_> {
 }
 
 /// Runs with claims that few random ones have.
-const RARE: [&str; 3] = [
+const RARE: [&str; 5] = [
+    "library=redisson&workload=leader&scenario=custom&lease=6&work=2.647697&faults=split:A:write:5",
+    "service=redlock&scenario=custom&lease=3.5&renew=off&jitter=213&faults=refuse:service:unlock:12",
     "service=redis&scenario=partition&lease=30&pause=29.6",
     "library=shedlock&renew=on&lease=30&work=50&scenario=custom&faults=refuse:service:14:3",
     "library=curator&scenario=custom&lease=7&abort=off&work=10.39&clients=3&latency=5&faults=outage:service:5.167:12.91&starts=2.77,0.3,2.41",
