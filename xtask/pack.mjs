@@ -111,18 +111,24 @@ generated["build:packs"] = constants({ PACKS, FOLDER });
 generated["build:imports"] =
   `export default {${PACKS.map((name) => `"${name}": () => import("./${FOLDER}/${name}.js")`)}};`;
 
-/** Inlines a page's styles and script. With `saved` packs, the page is self-contained and its CSP blocks all requests. */
+const NOTICES = "assets/generated/third-party-notices.txt";
+
+/**
+ * Inlines a page's styles and script. With `saved` packs, the page is self-contained, has the
+ * third-party notices in a comment, and its CSP blocks all requests.
+ */
 async function inline(html, entry, saved) {
   const script = await withFetch(entry, "assets/package/fetch.js");
   const scripts = `${saved ? "" : "'self' "}'wasm-unsafe-eval' 'sha256-${sha256(script, "base64")}'`;
   const policy = `default-src 'none'; script-src ${scripts}; worker-src blob:; style-src 'unsafe-inline'; img-src data:; form-action 'none'`;
   const data = saved ? `<script type="application/json" id="packs">${JSON.stringify(saved)}</script>` : "";
+  const notices = saved ? `\n<!--\n${text(source(NOTICES))}-->\n` : "";
   return html
     .replace("<meta ", `<meta http-equiv="Content-Security-Policy" content="${policy}"><meta `)
     .replace(/<link rel="stylesheet" href="(.*?)">/g, (_, file) => `<style>${style(file)}</style>`)
     .replace(/<link rel="(module)?preload".*?>/g, "")
     .replace(/<script .*?<\/script>/, "")
-    .replace("</body>", () => `${data}<script>${script}</script></body>`);
+    .replace("</body>", () => `${data}<script>${script}</script>${notices}</body>`);
 }
 
 const figure = (saved) => inline(text(source("assets/v1/index.html")), "assets/v1/figure.js", saved);
@@ -159,7 +165,7 @@ if (npm) {
     "assets/package/index.d.ts",
     "assets/package/react.d.ts",
     "assets/generated/keys.d.ts",
-    "assets/generated/third-party-notices.txt",
+    NOTICES,
     "LICENSE-APACHE",
     "LICENSE-MIT",
   ];

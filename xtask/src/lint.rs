@@ -63,18 +63,17 @@ fn update_notices(sh: &Shell, log: &Log, about: &Path) -> Result<()> {
     ];
     // Offline, cargo-about reads only the crates’ own files, so every machine gets the same text.
     log.run(cmd!(sh, "cargo fetch --locked"))?;
-    let (settings, output) = ("--config=xtask/notices/about.toml", "target/notices.txt");
+    let settings = "--config=xtask/notices/about.toml";
     let mut stale = Vec::new();
     for (folder, product) in [("assets", site), ("crates/cli", cli)] {
-        let generate = cmd!(sh, "{about} generate --frozen --fail {settings} {product...}");
-        log.run(generate.args(["--output-file", output, "xtask/notices/template.hbs"]))?;
-        // Git would convert the line endings that some licenses have.
-        let notices = sh.read_file(output)?.replace("\r\n", "\n");
         let file = format!("{folder}/generated/third-party-notices.txt");
-        if sh.read_file(&file).ok().as_ref() != Some(&notices) {
-            sh.write_file(&file, notices)?;
-            stale.push(file);
-        }
+        let committed = sh.read_file(&file)?;
+        let generate = cmd!(sh, "{about} generate --frozen --fail {settings} {product...}");
+        log.run(generate.args(["--output-file", &file, "xtask/notices/template.hbs"]))?;
+        // Git would convert the line endings that some licenses have.
+        let notices = sh.read_file(&file)?.replace("\r\n", "\n");
+        sh.write_file(&file, &notices)?;
+        stale.extend((notices != committed).then_some(file));
     }
     ensure!(stale.is_empty(), "review and commit the regenerated {}", stale.join(" and "));
     Ok(())

@@ -1,6 +1,6 @@
 // The files that the Share dialog exports.
 
-import { writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { pathToFileURL } from "node:url";
 import { expect, type FrameLocator, type Page, test } from "@playwright/test";
 import { openHost, openShare, serveFolder } from "../host";
@@ -87,6 +87,13 @@ test("the standalone exercises work from disk and in a sandbox", async ({ page, 
   );
   await solve(page.frameLocator("iframe"));
   expect(errors).toEqual([]);
+});
+
+test("the site and the files that work without it have the third-party notices", () => {
+  const notices = readFileSync(`${DIST}third-party-notices.txt`, "utf8");
+  for (const name of ["v1/single.html", "lock-exercises.html"])
+    expect(readFileSync(DIST + name, "utf8").includes(`<!--\n${notices}-->`), name).toBe(true);
+  expect(notices).not.toContain("-->");
 });
 
 test("the animation is exported as a GIF, and the encoder loads only with the Share dialog", async ({ page }) => {
