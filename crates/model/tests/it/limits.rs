@@ -209,6 +209,8 @@ fn first_holder_and_waiter_survive_pause_within_limit_at_every_step() {
          &hold=1&interval=auto&deadline=1.6&unlock=early&latency=236.967",
         "service=zookeeper&scenario=custom&renew=off&abort=on&work=0&hold=3&unlock=early&jitter=250\
          &tick=2.629039&worst-backoff=on",
+        "service=zookeeper&scenario=custom&lease=1.8701&pause=2.25&work=2.789&unlock=early\
+         &latency=261.806&client-a=works&tick=1.35",
     ];
     for lock in search_bases().take(sweep::input_count(150)).chain(regressions.map(resolve_query)) {
         let LimitValue::Finite(duration) = Limits::of(lock.setup()).pause.duration else {
@@ -244,7 +246,24 @@ fn first_holder_and_waiter_survive_pause_within_limit_at_every_step() {
                     .take_while(|event| !matches!(event.kind, EventKind::Granted { client: A, .. }))
                     .any(|event| event.client() == Some(A) && is_denial(event.kind));
                 let waits = is_overtaken || first.and_then(Event::client) == Some(B);
-                trace.trace.events.retain(|event| !waits || !is_denial(event.kind));
+                // A ZooKeeper waiter reconnects before it takes over, so its library can give up on
+                // a lock that the server keeps. `docs/limitations.md` says so.
+                let is_holder =
+                    (trace.events.iter().take_while(|event| event.at < at)).any(|event| {
+                        event.client() == Some(A)
+                            && matches!(event.kind, EventKind::Acquired { .. })
+                    });
+                let is_excused = |kind| {
+                    is_denial(kind)
+                        || params.service == ServiceKind::ZooKeeper
+                            && !is_holder
+                            && matches!(
+                                kind,
+                                EventKind::LossDetected { assumed: true, .. }
+                                    | EventKind::Aborted { .. }
+                            )
+                };
+                trace.trace.events.retain(|event| !waits || !is_excused(event.kind));
                 failures.extend(loses_lock(&trace).then(|| trace.resolved.print()));
                 tried += 1;
                 while world.next_event_time() == Some(at) && world.step(&mut ()).is_continue() {}

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use locksim_analysis::explanation::StepKind;
 use locksim_analysis::run::ClientAttempt;
 use locksim_analysis::{Run, explain};
-use locksim_model::event::MessageTopic;
+use locksim_model::event::{LockEndReason, MessageTopic};
 use locksim_model::fact::MessageFate;
 use locksim_model::{ClientId, Duration, Event, EventKind, Route, Time};
 use locksim_params::library::{LibraryId, Renewer};
@@ -91,7 +91,9 @@ impl Subject<'_> {
         }
         failures.retain(|at| Some(*at) >= holder.released_at);
         let is_arrival = |event: &&Event| {
-            event.kind == EventKind::NothingToRelease { client: holder.id }
+            let deletion = LockEndReason::Deleted { by: holder.id };
+            (event.kind == EventKind::NothingToRelease { client: holder.id }
+                || matches!(event.kind, EventKind::LockEnded { reason, .. } if reason == deletion))
                 && self.run.attempt_at(holder.id, event.at) == holder
         };
         let arrivals = self.run.trace.events.iter().filter(is_arrival).count();
@@ -100,7 +102,8 @@ impl Subject<'_> {
 }
 
 /// Runs with claims that few random ones have.
-const RARE: [&str; 5] = [
+const RARE: [&str; 6] = [
+    "service=redis&scenario=partition&lease=3.25&pause=2.493808&renew=on&work=1.75&hold=3&jitter=174&retry=319.628&release=naive",
     "library=redisson&workload=leader&scenario=custom&lease=6&work=2.647697&faults=split:A:write:5",
     "service=redlock&scenario=custom&lease=3.5&renew=off&jitter=213&faults=refuse:service:unlock:12",
     "service=redis&scenario=partition&lease=30&pause=29.6",
