@@ -236,12 +236,7 @@ impl CheckQuery {
     /// Returns whether the setting `key` can make a difference to this check.
     fn uses(&self, key: &Key) -> bool {
         let fences = key == &schema::FENCE_READS && self.lock.storage == StorageCheckKind::Fencing;
-        // A pool has no effect on a transaction's lock, but that is worth checking.
-        let is_pooled = key == &schema::POOL && (key.is_relevant)(&self.lock);
-        fences
-            || is_pooled
-            || [&schema::SERVICE, &schema::STORAGE].contains(&key)
-            || has_effect(&self.lock, key)
+        fences || [&schema::SERVICE, &schema::STORAGE].contains(&key) || has_effect(&self.lock, key)
     }
 
     /// Returns whether the setting `key` applies to this lock and has no known value.

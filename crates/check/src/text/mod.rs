@@ -167,12 +167,9 @@ impl Report {
                 .iter()
                 .all(|key| !fixed.query.lacks(key));
         let (fix, unchecked) = (FixText::of(assessment), answer::unchecked(current));
+        let findings: Vec<FindingText> =
+            current.findings.iter().map(|finding| FindingText::of(finding, current)).collect();
         Report {
-            findings: current
-                .findings
-                .iter()
-                .map(|finding| FindingText::of(finding, current))
-                .collect(),
             limits,
             results: answer::requirement_results(current),
             is_met,
@@ -189,7 +186,8 @@ impl Report {
             conflict: assessment
                 .conflict
                 .map(|conflict| recommendations::describe_conflict(&conflict, current)),
-            advice: recommendations::advice_texts(assessment),
+            advice: recommendations::advice_texts(assessment, &findings),
+            findings,
             rows: table::rows(assessment),
             caption: drawn
                 .map(|run| answer::caption(&current.query, run.run().setup()))

@@ -188,7 +188,8 @@ pub fn describe_conflict(conflict: &Conflict, current: &Diagnosis) -> String {
 }
 
 impl AdviceText {
-    fn of(advice: &Advice) -> AdviceText {
+    /// Words `advice`, without the notes that are in one of the `findings`.
+    fn of(advice: &Advice, findings: &[FindingText]) -> AdviceText {
         let (key, lock) = (advice.key, &advice.query.lock);
         let values = || describe_values(&[Setting::of(key, lock)], lock);
         let title = match key.name {
@@ -213,7 +214,10 @@ impl AdviceText {
         } else {
             title
         };
-        let explanation = notes_on_change(key, lock).collect::<Vec<&str>>().join(" ");
+        let explanation = notes_on_change(key, lock)
+            .filter(|note| !findings.iter().any(|finding| finding.explanation.contains(note)))
+            .collect::<Vec<&str>>()
+            .join(" ");
         AdviceText { title, explanation, query: Some(advice.query.print()), example: None }
     }
 
@@ -229,13 +233,13 @@ impl AdviceText {
 }
 
 /// Returns all advice, starting with the most urgent.
-pub fn advice_texts(assessment: &Assessment) -> Vec<AdviceText> {
+pub fn advice_texts(assessment: &Assessment, findings: &[FindingText]) -> Vec<AdviceText> {
     let (current, lock) = (&assessment.current, assessment.current.query.lock);
     let outage = current.finding(FindingId::OutageNotTolerated);
     let failsafe = outage.and(lock.library()).and_then(|library| library.outage_remedy.as_ref());
     let restart = outage.and(lock.notes_on(NoteTopic::OutageAlternative).next());
     (unlock_advice(current).into_iter())
-        .chain(assessment.advice.iter().map(AdviceText::of))
+        .chain(assessment.advice.iter().map(|advice| AdviceText::of(advice, findings)))
         .chain(failsafe.map(|remedy| {
             AdviceText::manual(&format!("Turn on {}.", remedy.option), remedy.explanation)
         }))

@@ -51,7 +51,8 @@ fn query_rejects_scenario_parameters_and_invalid_values() {
 
 #[test]
 fn form_has_field_for_every_relevant_setting() {
-    for check in checks().take(sweep::input_count(200)) {
+    let pooled = query("service=postgres&storage=transaction&pool=transaction");
+    for check in checks().take(sweep::input_count(200)).chain([pooled]) {
         let (defaults, current) = (
             query(check.print().split('&').next().expect("query should start with the lock")),
             Query::from(check.lock),

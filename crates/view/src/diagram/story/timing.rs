@@ -15,6 +15,8 @@ const MAX_DURATION_MS: f64 = 14_000.0;
 /// Keyframes are merged or dropped if the animation would take longer than this many milliseconds
 /// at normal speed.
 const PRUNE_THRESHOLD_MS: f64 = 16_500.0;
+/// The factor by which an animation can be sped up before major keyframes are dropped too.
+const MAX_SPEEDUP: f64 = 3.0;
 /// The width of the reference axis used to measure distances between keyframes, in pixels.
 const AXIS_WIDTH: f64 = 1_000.0;
 
@@ -26,17 +28,9 @@ pub fn schedule(run: &Run, mut keyframes: Vec<Keyframe>) -> Story {
     if total_ms > PRUNE_THRESHOLD_MS {
         merge_tenures(&mut keyframes);
         total_ms = assign_times(&mut keyframes, &axis);
-        for importance in [Importance::Minor, Importance::Normal] {
-            while total_ms > PRUNE_THRESHOLD_MS {
-                let is_droppable = |keyframe: &Keyframe| {
-                    keyframe.importance == importance && keyframe.kind != KeyframeKind::Tenure
-                };
-                let Some(index) = keyframes.iter().position(is_droppable) else {
-                    break;
-                };
-                keyframes.remove(index);
-                total_ms = assign_times(&mut keyframes, &axis);
-            }
+        while let Some(index) = least_important(&keyframes, total_ms) {
+            keyframes.remove(index);
+            total_ms = assign_times(&mut keyframes, &axis);
         }
     }
     scale_to_fit(&mut keyframes, total_ms);
@@ -44,6 +38,22 @@ pub fn schedule(run: &Run, mut keyframes: Vec<Keyframe>) -> Story {
         keyframe.start_ms + keyframe.advance_ms + keyframe.flight_ms + keyframe.dwell_ms
     });
     Story { keyframes, duration_ms }
+}
+
+/// Returns the keyframe to drop from an animation of `total_ms`, if it is too long.
+fn least_important(keyframes: &[Keyframe], total_ms: f64) -> Option<usize> {
+    let first = |importance| {
+        keyframes.iter().position(|keyframe| {
+            keyframe.importance == importance && keyframe.kind != KeyframeKind::Tenure
+        })
+    };
+    // Even major keyframes are not worth showing if their captions only flash.
+    let third_of_a_kind = (0..keyframes.len().saturating_sub(1)).find(|&index| {
+        keyframes[..index].iter().filter(|other| other.kind == keyframes[index].kind).count() >= 2
+    });
+    (first(Importance::Minor).or(first(Importance::Normal)))
+        .filter(|_| total_ms > PRUNE_THRESHOLD_MS)
+        .or(third_of_a_kind.filter(|_| total_ms > MAX_DURATION_MS * MAX_SPEEDUP))
 }
 
 /// Sets when each keyframe starts and how long each of its phases takes. Returns the total duration

@@ -314,6 +314,9 @@ fn runs_that_once_had_a_layout_defect_have_none() {
          &faults=failover:service:5.5,pause:C:6.5:16,forget:service:checked~1.25:20",
         "scenario=custom&storage=conditional&renew=work&check=on&abort=on&work=11.115\
          &faults=pause:A:10.25:2,split:A:acquired~1.679591",
+        // Storage rejects 14 writes.
+        "service=chubby&scenario=custom&storage=fencing&fence-reads=on&lease=3&renew=off&retry-work=on\
+         &work=11.177&clients=5&latency=111&seed=1567077152&lock-delay=7",
         // The line of a grant crosses a label.
         "service=redlock&scenario=delay&lease=2.041005&check=on&jitter=1159.045&seed=4124587444",
     ] {

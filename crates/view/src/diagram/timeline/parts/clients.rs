@@ -213,7 +213,8 @@ fn belief(frame: &Frame, lane: Lane, client: &ClientAttempt) -> Option<Drawing> 
         reason => reason,
     };
     let texts = labels::stale_holder(reason);
-    let (from, to) = (frame.x(lost), frame.x(client.hold_ended_at));
+    let end = Some(client.hold_ended_at).filter(|end| frame.may_reserve(*end));
+    let (from, to) = (frame.x(lost), frame.x(end.unwrap_or(NEVER)));
     let large = Label::in_bar(frame, texts, lane.between(from + 3.0, to), ColorRole::Danger);
     let fill = ColorRole::Client(client.id, Shade::Faint);
     let is_hatched = client.pauses.iter().any(|pause| pause.to > lost);
