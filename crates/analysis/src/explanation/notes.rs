@@ -151,7 +151,7 @@ pub struct DowntimeNote {
 /// How much a reader would miss a note that the explanation can do without.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Priority {
-    /// It says for how long no leader works, which is what a leader's run is measured by.
+    /// It justifies the tone of luck, or says for how long no leader works. A run has one of each at most.
     Highest,
     /// It says why the outcome is as good or as bad as it is.
     High,
@@ -182,18 +182,13 @@ impl Note {
             | Violation { .. }
             | Assumption(_)
             | Truncated => None,
-            Downtime(DowntimeNote { is_without_leader: true, duration: Some(_), .. }) => {
-                Some(Priority::Highest)
-            }
-            FencingGap
+            Downtime(DowntimeNote { is_without_leader: true, duration: Some(_), .. })
             | LuckyTiming(_)
             | UnguardedWrite(_)
             | OldPrimaryWrite(_)
             | NeverResumes(_)
-            | LuckyPool
-            | Stepdown(_)
-            | SparedWaiter { .. }
-            | Downtime(_) => Some(Priority::High),
+            | LuckyPool => Some(Priority::Highest),
+            FencingGap | Stepdown(_) | SparedWaiter { .. } | Downtime(_) => Some(Priority::High),
             Rejection(_)
             | Protected
             | Retry(..)
