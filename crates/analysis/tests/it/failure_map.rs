@@ -113,13 +113,17 @@ fn loss_that_recurs_with_each_attempt_of_the_waiter_has_a_band_each_time() {
 
 #[test]
 #[ignore = "slow: run by `cargo xtask test --only slow`"]
-fn map_has_no_loss_exactly_if_search_finds_none() {
+fn map_has_each_loss_that_search_finds_and_without_jitter_no_other() {
     let bounds = Bounds {
         kinds: FaultKinds::of(&[FaultKind::Pause, FaultKind::Delay]),
         ..Bounds::default()
     };
     let (mut with_loss, mut without) = (0, 0);
-    for run in random_runs(400) {
+    // Only pauses of 57.69 s to 57.82 s lose data, and no step falls between the two.
+    let narrow = resolve_query(
+        "service=kubernetes&renew=on&check=on&retry-work=on&jitter=5000&seed=1646822624&clock=slew&slew=83333",
+    );
+    for run in random_runs(400).chain([narrow]) {
         let map = FailureMap::of(run.setup());
         let space = SearchSpace::new(map.base, bounds).covering(map.max_duration).only_client(A);
         let search = Search::from_space(space.with_horizon(*ranges::FAULT.end()));
@@ -129,7 +133,10 @@ fn map_has_no_loss_exactly_if_search_finds_none() {
         }
         let is_found = result.answer() == SearchAnswer::Yes;
         let found = result.counterexample.map(|it| it.faults);
-        assert_eq!(map.strips.iter().any(has_loss), is_found, "{}: {found:?}", run.print());
+        // The search ends a fault only at a step, which jitter can put outside a losing range.
+        let may_miss = !is_found && !run.setup().jitter.is_zero();
+        let agrees = map.strips.iter().any(has_loss) == is_found;
+        assert!(agrees || may_miss, "{}: {found:?}", run.print());
         *if is_found { &mut with_loss } else { &mut without } += 1;
     }
     assert!(with_loss.min(without) >= sweep::min_hits(80), "{with_loss} and {without}");
