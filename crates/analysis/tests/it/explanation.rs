@@ -7,7 +7,7 @@ use locksim_analysis::{Run, explain, explain_within};
 use locksim_model::engine::StepBudget;
 use locksim_model::event::{AbortReason, LockEndReason};
 use locksim_model::{EventKind, FaultKind, OutcomeClass};
-use locksim_test_support::{any_setups, query_string, sample, sweep};
+use locksim_test_support::{any_setups, query_string, resolve_query, sample, sweep};
 
 #[test]
 fn step_budget_never_produces_partial_explanation() {
@@ -198,7 +198,11 @@ fn shows(protection: Protection, kind: EventKind) -> bool {
 #[test]
 fn steps_are_in_the_order_of_time_and_point_to_their_events() {
     let (mut runs, mut fallbacks) = (0, 0);
-    for params in sample(any_setups()).take(sweep::input_count(5_000)) {
+    // A lease expires in the very instant in which its grant arrives.
+    let tie = resolve_query(
+        "scenario=clock-jump&renew=off&retry-work=on&work=20.224&clients=4&latency=5000",
+    );
+    for params in sample(any_setups()).take(sweep::input_count(5_000)).chain([*tie.params()]) {
         let run = Run::of(&params.resolve());
         let (Explanation { chain, diagnosis, .. }, query) = (explain(&run), query_string(&params));
         assert!(chain.steps.is_sorted_by_key(|step| step.event), "{query}");

@@ -33,7 +33,8 @@ impl Client {
                 >= last_fault.max(lock.acquired_at + renewal_interval / 2) + lease;
             self.task.is_stable_leader(
                 is_renewed,
-                lock.acquired_at >= last_fault && renewal_interval <= lease / 2,
+                (last_fault..lock.local_deadline).contains(&lock.acquired_at)
+                    && renewal_interval <= lease / 2,
             )
         })
     }

@@ -31,6 +31,9 @@ fn finished_runs() -> impl Iterator<Item = (Params, Trace)> {
          &tick=1.125&max-session=1.5",
         "service=kubernetes&workload=cron&scenario=failover&lease=1.304457&renew=off&work=2.282\
          &every=2.286575&schedule=fixed-rate&hold=2.941365&shutdown=keep&clients=5&release=naive",
+        // B is elected after its library has given up on the session.
+        "workload=leader&scenario=custom&lease=4&work=0&latency=0&starts=0.052&recheck=off\
+         &faults=forget:service:read~1.25:5.55436",
     ];
     let regressions = regressions.map(|query| *resolve_query(query).params());
     let runs =

@@ -191,7 +191,8 @@ fn stop(run: &Run, start: Time, limit: Time, expiry: Option<Time>) -> (Time, Sto
     let (finished, idle) = (finished.unwrap_or(start), start + IDLE_DURATION);
     let held = run.tenure_at(idle).filter(|tenure| tenure.client == ClientId::A);
     if !run.setup().profile().expires() && held.is_some_and(|tenure| tenure.span.to > limit) {
-        (idle, StopReason::NothingExpires)
+        // A waiter may still give up.
+        (extend_until_decided(run, start, idle, limit), StopReason::NothingExpires)
     } else if finished > limit {
         (limit, StopReason::Limit)
     } else {

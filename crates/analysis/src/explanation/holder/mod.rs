@@ -168,11 +168,15 @@ impl<'a> Holder<'a> {
     }
 
     fn acquisition(&self, disruption: Disruption) -> Option<Step> {
-        let event = self.run.next_event(self.tenure.event, |event| {
+        let event = self.acquired_event().filter(|_| self.is_used())?;
+        Some(Step { event, kind: StepKind::Disruption(self.client, disruption) })
+    }
+
+    /// Returns the first event after the grant in which the holder learns that it has a lock.
+    fn acquired_event(&self) -> Option<usize> {
+        self.run.next_event(self.tenure.event, |event| {
             event.client() == Some(self.client) && matches!(event.kind, EventKind::Acquired { .. })
-        })?;
-        self.is_used()
-            .then_some(Step { event, kind: StepKind::Disruption(self.client, disruption) })
+        })
     }
 
     /// Returns the faults that the model has recorded as holding the client up during its tenure. Those
@@ -296,7 +300,7 @@ impl<'a> Holder<'a> {
 
     /// Returns whether the client learns of the grant while it still has the lock.
     fn is_used(&self) -> bool {
-        let is_in_time = self.attempt.acquired_at <= Some(self.tenure.span.to);
+        let is_in_time = self.end_event.is_none_or(|end| self.acquired_event() < Some(end));
         self.attempt.tenure == Some(self.index) && is_in_time
             || self.run.is_reacquired_by_renewal(self.tenure)
     }
