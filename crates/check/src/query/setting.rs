@@ -110,7 +110,7 @@ pub fn is_configurable(lock: &Params, key: &Key) -> bool {
 /// Returns whether the value of `key` can make a difference to this lock.
 pub fn has_effect(lock: &Params, key: &Key) -> bool {
     let values = match key.kind {
-        // That a pool does no harm to a transaction's lock is worth checking too.
+        // A pool cannot break a transaction's lock, but that is worth checking too.
         _ if key == &schema::POOL => return (key.is_relevant)(lock),
         ValueKind::Switch => vec![Value::Switch(false), Value::Switch(true)],
         ValueKind::Choice(keywords) => keywords.iter().map(|word| Value::Keyword(word)).collect(),
