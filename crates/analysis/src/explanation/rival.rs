@@ -33,9 +33,7 @@ impl Succession<'_> {
     pub fn step(&self) -> Option<Step> {
         let Succession { run, holder, next, .. } = *self;
         let tenure = &run.tenures[next.tenure?];
-        let acquired = run.next_event(tenure.event, |event| {
-            event.client() == Some(next.id) && matches!(event.kind, EventKind::Acquired { .. })
-        })?;
+        let acquired = run.acquired_event(tenure)?;
         let (action, write) = self.action(acquired);
         let delay = self.delay();
         let has_waited = self.waiting_since()? < holder.tenure.span.to;

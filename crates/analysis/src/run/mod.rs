@@ -229,6 +229,14 @@ impl Run {
         Some(from + self.trace.events.get(from..)?.iter().position(matches)?)
     }
 
+    /// Returns the first event after the grant of `tenure` in which its client acquires a lock.
+    pub(crate) fn acquired_event(&self, tenure: &Tenure) -> Option<usize> {
+        self.next_event(tenure.event, |event| {
+            event.client() == Some(tenure.client)
+                && matches!(event.kind, EventKind::Acquired { .. })
+        })
+    }
+
     /// Returns whether the lock records each job that has run, and no fault has erased that record.
     pub(crate) fn records_jobs(&self) -> bool {
         let erases = |kind| {

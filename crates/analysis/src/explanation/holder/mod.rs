@@ -168,15 +168,8 @@ impl<'a> Holder<'a> {
     }
 
     fn acquisition(&self, disruption: Disruption) -> Option<Step> {
-        let event = self.acquired_event().filter(|_| self.is_used())?;
+        let event = self.run.acquired_event(self.tenure).filter(|_| self.is_used())?;
         Some(Step { event, kind: StepKind::Disruption(self.client, disruption) })
-    }
-
-    /// Returns the first event after the grant in which the holder learns that it has a lock.
-    fn acquired_event(&self) -> Option<usize> {
-        self.run.next_event(self.tenure.event, |event| {
-            event.client() == Some(self.client) && matches!(event.kind, EventKind::Acquired { .. })
-        })
     }
 
     /// Returns the faults that the model has recorded as holding the client up during its tenure. Those
@@ -300,7 +293,8 @@ impl<'a> Holder<'a> {
 
     /// Returns whether the client learns of the grant while it still has the lock.
     fn is_used(&self) -> bool {
-        let is_in_time = self.end_event.is_none_or(|end| self.acquired_event() < Some(end));
+        let is_in_time =
+            self.end_event.is_none_or(|end| self.run.acquired_event(self.tenure) < Some(end));
         self.attempt.tenure == Some(self.index) && is_in_time
             || self.run.is_reacquired_by_renewal(self.tenure)
     }

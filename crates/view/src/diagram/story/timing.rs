@@ -42,18 +42,21 @@ pub fn schedule(run: &Run, mut keyframes: Vec<Keyframe>) -> Story {
 
 /// Returns the keyframe to drop from an animation of `total_ms`, if it is too long.
 fn least_important(keyframes: &[Keyframe], total_ms: f64) -> Option<usize> {
-    let first = |importance| {
+    if total_ms <= PRUNE_THRESHOLD_MS {
+        return None;
+    }
+    let droppable = [Importance::Minor, Importance::Normal].into_iter().find_map(|importance| {
         keyframes.iter().position(|keyframe| {
             keyframe.importance == importance && keyframe.kind != KeyframeKind::Tenure
         })
-    };
-    // Even major keyframes are not worth showing if their captions only flash.
-    let third_of_a_kind = (0..keyframes.len().saturating_sub(1)).find(|&index| {
-        keyframes[..index].iter().filter(|other| other.kind == keyframes[index].kind).count() >= 2
     });
-    (first(Importance::Minor).or(first(Importance::Normal)))
-        .filter(|_| total_ms > PRUNE_THRESHOLD_MS)
-        .or(third_of_a_kind.filter(|_| total_ms > MAX_DURATION_MS * MAX_SPEEDUP))
+    if droppable.is_some() || total_ms <= MAX_DURATION_MS * MAX_SPEEDUP {
+        return droppable;
+    }
+    // The captions would only flash, so drop the third major keyframe of a kind, unless it is last.
+    (0..keyframes.len().saturating_sub(1)).find(|&index| {
+        keyframes[..index].iter().filter(|other| other.kind == keyframes[index].kind).count() >= 2
+    })
 }
 
 /// Sets when each keyframe starts and how long each of its phases takes. Returns the total duration
