@@ -260,7 +260,7 @@ fn first_holder_and_waiter_survive_pause_within_limit_at_every_step() {
                             && matches!(
                                 kind,
                                 EventKind::LossDetected { assumed: true, .. }
-                                    | EventKind::Aborted { .. }
+                                    | EventKind::Aborted { reason: AbortReason::LockLost }
                             )
                 };
                 trace.trace.events.retain(|event| !waits || !is_excused(event.kind));
