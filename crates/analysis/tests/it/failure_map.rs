@@ -111,19 +111,36 @@ fn loss_that_recurs_with_each_attempt_of_the_waiter_has_a_band_each_time() {
     assert_eq!(outcomes, [DataOutcome::Lost, DataOutcome::Safe, DataOutcome::Lost]);
 }
 
+/// Returns whether data is lost if the fault of `strip` ends at an event of its run, or never. A
+/// search ends a fault only at a step, so it cannot find a band that lies between two.
+fn has_loss_at_step(map: &FailureMap, strip: &Strip) -> bool {
+    let mut losses =
+        strip.bands.iter().enumerate().filter(|(_, band)| band.outcome == DataOutcome::Lost);
+    losses.any(|(index, band)| {
+        let Some(next) = strip.bands.get(index + 1) else { return true };
+        let trace = Trace::of(&map.base.with_faults([band.stops[0].with_amount(next.from)]));
+        let end = trace.causes.faults[0].span.to;
+        let mut remaining = trace.events.iter().map(|event| end.since(event.at));
+        // Boundaries are known to the millisecond.
+        remaining.any(|left| millis(1) <= left && band.from + left <= next.from)
+    })
+}
+
 #[test]
 #[ignore = "slow: run by `cargo xtask test --only slow`"]
-fn map_has_each_loss_that_search_finds_and_without_jitter_no_other() {
+fn map_has_each_loss_that_search_finds_and_others_only_between_steps() {
     let bounds = Bounds {
         kinds: FaultKinds::of(&[FaultKind::Pause, FaultKind::Delay]),
         ..Bounds::default()
     };
     let (mut with_loss, mut without) = (0, 0);
-    // Only pauses of 57.69 s to 57.82 s lose data, and no step falls between the two.
-    let narrow = resolve_query(
+    // Only pauses of 57.69 s to 57.82 s, and of 0.587 s to 0.62 s, lose data.
+    let narrow = [
         "service=kubernetes&renew=on&check=on&retry-work=on&jitter=5000&seed=1646822624&clock=slew&slew=83333",
-    );
-    for run in random_runs(400).chain([narrow]) {
+        "service=zookeeper&scenario=custom&lease=0.75&retry-work=on&work=1.522482&hold=2.447\
+         &interval=1.647&deadline=2.1&latency=250&seed=3292166384&starts=0.75&tick=0.523",
+    ];
+    for run in random_runs(400).chain(narrow.map(resolve_query)) {
         let map = FailureMap::of(run.setup());
         let space = SearchSpace::new(map.base, bounds).covering(map.max_duration).only_client(A);
         let search = Search::from_space(space.with_horizon(*ranges::FAULT.end()));
@@ -133,10 +150,12 @@ fn map_has_each_loss_that_search_finds_and_without_jitter_no_other() {
         }
         let is_found = result.answer() == SearchAnswer::Yes;
         let found = result.counterexample.map(|it| it.faults);
-        // The search ends a fault only at a step, which jitter can put outside a losing range.
-        let may_miss = !is_found && !run.setup().jitter.is_zero();
-        let agrees = map.strips.iter().any(has_loss) == is_found;
-        assert!(agrees || may_miss, "{}: {found:?}", run.print());
+        if is_found {
+            assert!(map.strips.iter().any(has_loss), "{}: {found:?}", run.print());
+        } else {
+            let missed = map.strips.iter().find(|strip| has_loss_at_step(&map, strip));
+            assert_eq!(missed, None, "{}", run.print());
+        }
         *if is_found { &mut with_loss } else { &mut without } += 1;
     }
     assert!(with_loss.min(without) >= sweep::min_hits(80), "{with_loss} and {without}");

@@ -76,10 +76,13 @@ impl Subject<'_> {
     /// Returns a lower bound on the number of releases that the holder sends.
     fn release_count(&self) -> usize {
         let Some(holder) = self.holder else { return 0 };
-        let (mut failures, mut arrives_late) = (BTreeSet::new(), false);
+        let (mut failures, mut arrives_late, mut delay_end) = (BTreeSet::new(), false, None);
         for streak in self.run.failed_messages(holder, MessageTopic::Release) {
             arrives_late |=
                 matches!(streak.fate, MessageFate::Delayed | MessageFate::Retransmitted);
+            if streak.fate == MessageFate::Delayed {
+                delay_end = Some(self.run.trace.causes[streak.fault].span.to);
+            }
             // TCP retransmits the same message, which is no retry.
             if matches!(streak.header.route, Route::ToService(_))
                 && streak.fate != MessageFate::Retransmitted
@@ -90,6 +93,9 @@ impl Subject<'_> {
             }
         }
         failures.retain(|at| Some(*at) >= holder.released_at);
+        // What fails after a delay may be the delayed release, which finds its server down.
+        let is_later = |at: &&Time| delay_end.is_some_and(|end| end < **at);
+        let later = failures.iter().filter(is_later).count();
         let is_arrival = |event: &&Event| {
             let deletion = LockEndReason::Deleted { by: holder.id };
             (event.kind == EventKind::NothingToRelease { client: holder.id }
@@ -97,12 +103,14 @@ impl Subject<'_> {
                 && self.run.attempt_at(holder.id, event.at) == holder
         };
         let arrivals = self.run.trace.events.iter().filter(is_arrival).count();
-        if arrives_late { failures.len().max(arrivals) } else { failures.len() + arrivals }
+        let earlier = failures.len() - later;
+        if arrives_late { earlier.max(later).max(arrivals) } else { earlier + arrivals }
     }
 }
 
 /// Runs with claims that few random ones have.
-const RARE: [&str; 6] = [
+const RARE: [&str; 7] = [
+    "service=redlock&scenario=custom&faults=crash:redis1:0.3,delay:A-service:unlock:16",
     "service=redis&scenario=partition&lease=3.25&pause=2.493808&renew=on&work=1.75&hold=3&jitter=174&retry=319.628&release=naive",
     "library=redisson&workload=leader&scenario=custom&lease=6&work=2.647697&faults=split:A:write:5",
     "service=redlock&scenario=custom&lease=3.5&renew=off&jitter=213&faults=refuse:service:unlock:12",
