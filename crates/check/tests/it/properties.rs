@@ -47,6 +47,7 @@ const REGRESSIONS: &[&str] = &[
     "service=redis&workload=cron&lease=5&renew=on&every=10&hold=3&interval=8&deadline=25&work=4&pause=30&outage=20",
     "service=zookeeper&workload=leader&lease=5&interval=8&deadline=9&work=0.1&pause=30&outage=20&protects=work",
     "service=kubernetes&workload=update&storage=idempotent&lease=15&interval=8&deadline=2&work=200&pause=0&skew=0&wait=8&protects=effect",
+    "service=kubernetes&workload=update&storage=idempotent&lease=45&renew=on&shutdown=release&work=40&pause=30&outage=20&wait=60&acquire=3&protects=effect",
 ];
 
 /// The advice for 20 random queries per library and per service, or for a sample of those queries,

@@ -538,6 +538,15 @@ fn kubernetes_lease_that_predecessor_releases_has_no_pause_tolerance() {
 }
 
 #[test]
+fn release_that_hangs_until_the_work_is_done_does_not_raise_the_outage_tolerance() {
+    let [with, without] = ["release", "keep"].map(|shutdown| {
+        let query = format!("service=kubernetes&lease=50&work=40&interval=1&shutdown={shutdown}");
+        Limits::of(resolve_query(&query).setup()).outage(OutageMode::Hang).duration
+    });
+    assert!(with == without && with.is_within(seconds(20)), "{with:?} and {without:?}");
+}
+
+#[test]
 fn session_that_times_out_between_heartbeats_has_no_guaranteed_pause() {
     let pause = |query| pause_tolerance(resolve_query(query).setup()).duration;
     let doomed = "service=zookeeper&lease=2&renew=work&work=1.75&hold=2.5&interval=1.928&tick=0.1";

@@ -1,9 +1,11 @@
 //! Observes whether client A keeps its lock until it releases it.
 
 use crate::event::{AbortReason, Event, EventKind, LockEndReason, Observer, SkipReason};
+use crate::fact::Fact;
 use crate::limits::worst_case::A;
 use crate::node::ClientId;
 use crate::setup::Setup;
+use crate::time::Time;
 
 pub struct LeaseMonitor {
     is_outage: bool,
@@ -36,6 +38,14 @@ impl LeaseMonitor {
 impl Observer for LeaseMonitor {
     fn on_waiter_in_jeopardy(&mut self, client: ClientId) {
         self.was_in_jeopardy |= client == A;
+    }
+
+    fn on_fact(&mut self, _at: Time, fact: Fact) {
+        // client-go tries to release before it reports the loss. A longer outage delays that report,
+        // possibly beyond the work, but is not tolerated any better.
+        if self.is_timed_by_waiters && matches!(fact, Fact::RenewalAbandoned(A, _)) {
+            self.kept_lock.get_or_insert(false);
+        }
     }
 
     fn observe(&mut self, event: Event) {
