@@ -64,6 +64,7 @@ fn random_pauses() -> impl Iterator<Item = Paused> {
         "service=kubernetes&lease=2.75&deadline=3.1&starts=0.475&worst-backoff=on",
         "service=redlock&storage=value&fence-reads=on&renew=work&work=0&clients=5&jitter=5000&seed=2035750069&nodes=3",
         "service=redis&lease=none&retry-work=on&worst-backoff=on&tries=12",
+        "service=shedlock&scenario=check-pause&storage=conditional&check=on&retry-work=on&work=0.331126&clients=4&seed=982426712&db-time=on&retry=60000",
         "service=shedlock&storage=transaction&renew=off&work=0&latency=1802.25&jitter=3716&seed=2759693801&db-time=on",
     ];
     (listed.map(resolve_query).into_iter())

@@ -64,7 +64,8 @@ impl<'a> Frame<'a> {
 
     /// Returns the part of a lane that covers an interval.
     pub fn area(&self, lane: Lane, span: Interval) -> Rect {
-        lane.between(self.x(span.from), self.x(span.to))
+        let to = if self.may_reserve(span.to) { span.to } else { Time::NEVER };
+        lane.between(self.x(span.from), self.x(to))
     }
 
     /// Returns the part of a lane that covers an interval, up to the playhead.

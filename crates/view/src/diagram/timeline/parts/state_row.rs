@@ -29,8 +29,7 @@ pub fn state_row(frame: &Frame, states: &[StateSpan], row: Lane) -> Drawing {
     let name = if text_width(long, font_size, false) < frame.left { long } else { short };
     drawing += row_name(frame, row, name, ColorRole::Muted);
 
-    let is_narrow =
-        |cell: &StateSpan| frame.x(cell.span.to) - frame.x(cell.span.from) < MIN_CELL_WIDTH;
+    let is_narrow = |cell: &StateSpan| frame.area(row, cell.span).width() < MIN_CELL_WIDTH;
     for cells in states.chunk_by(|previous, next| is_narrow(previous) && is_narrow(next)) {
         let StateSpan { span: Interval { from, .. }, state } = cells[0];
         let to = cells[cells.len() - 1].span.to;
@@ -46,7 +45,7 @@ pub fn state_row(frame: &Frame, states: &[StateSpan], row: Lane) -> Drawing {
         }
         if !is_narrow(&cells[0]) {
             let texts = labels::deciding_state(state, frame.run.setup());
-            let area = row.between(frame.x(from), frame.x(to));
+            let area = frame.area(row, Interval { from, to });
             let state = Label::in_bar(frame, texts, area, ColorRole::Foreground);
             drawing += bar_label(Priority::Conflict, state.sized(font_size).regular());
         }
