@@ -305,7 +305,12 @@ impl Recorder {
     }
 
     fn end_effects(&mut self, event: &Event) {
-        while let Some(index) = self.effects.iter().position(|(effect, _)| ends(event, *effect)) {
+        // A client can have several old primaries, each of which ends by itself.
+        let is_over = |causes: &Causes, &(effect, id): &(Effect, FaultId)| {
+            ends(event, effect)
+                && (!matches!(effect, Effect::OldPrimary(_)) || causes[id].span.to <= event.at)
+        };
+        while let Some(index) = self.effects.iter().position(|open| is_over(&self.causes, open)) {
             let (effect, id) = self.effects.remove(index);
             self.last_ended = Some(id);
             // A split brain lasts as long as its partition, whenever its election is over.

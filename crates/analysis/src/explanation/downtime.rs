@@ -5,6 +5,7 @@ use locksim_model::activity::Blocker;
 use locksim_model::causes::EndingFault;
 use locksim_model::engine::{StepBudget, World};
 use locksim_model::event::LockEndReason;
+use locksim_model::protocol::CleanupPolicy;
 use locksim_model::{ClientId, Duration, EventKind, Fault};
 
 use crate::diagnosis::{Cause, rerun_without};
@@ -135,15 +136,18 @@ impl Downtime {
 /// if it backs off because the service has not replied.
 fn sleep_cause(run: &Run, waiter: &ClientAttempt) -> Option<DowntimeCause> {
     let setup = run.setup();
-    if !setup.client_rules.keys().subscribes_to_release {
-        return (!setup.polling_range().end().is_zero()).then_some(DowntimeCause::Polling);
-    }
+    let library = setup.client_rules.keys();
     let mut events = run.trace.events.iter().rev().filter(|event| waiter.includes(event));
-    let is_denied = events.find_map(|event| match event.kind {
-        EventKind::AcquireFailed { replies, .. } => Some(replies > 0),
+    let replies = events.find_map(|event| match event.kind {
+        EventKind::AcquireFailed { replies, .. } => Some(replies),
         _ => None,
-    })?;
-    is_denied.then_some(DowntimeCause::NoNotification)
+    });
+    if library.subscribes_to_release {
+        return (replies? > 0).then_some(DowntimeCause::NoNotification);
+    }
+    let awaits_cleanup = library.cleanup == CleanupPolicy::Blocking
+        && replies.is_some_and(|replies| replies < setup.servers());
+    (!awaits_cleanup && !setup.polling_range().end().is_zero()).then_some(DowntimeCause::Polling)
 }
 
 /// Returns the candidate whose start begins `downtime`, if there has been no leader for a while by then.

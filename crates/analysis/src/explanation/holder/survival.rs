@@ -142,6 +142,7 @@ impl Holder<'_> {
         let stalls_only_work = |observed: &ObservedFault| {
             (self.renewal_policy() == RenewalPolicy::Always
                 || run.renews_during(self.client, observed.span))
+                && !self.attempt.renewals.is_empty()
                 && (observed.fault.kind == FaultKind::Hang
                     || observed.fault.target.writer().is_some())
         };

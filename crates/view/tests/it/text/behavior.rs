@@ -44,7 +44,10 @@ const CLAIMS: [Claim; 8] = [
     Claim(&["renewal from", "not renew in time", "never retries a failed"], |step| {
         let is_recent =
             |at: Time| at <= step.at && step.at < at + step.run.setup().granted_lease() / 2;
-        !step.renewals().any(is_recent)
+        // A reply that a pause has held up may renew the lease only until a time that has passed.
+        let is_in_time =
+            |event: &Event| matches!(event.kind, EventKind::Renewed { until } if event.at < until);
+        !step.events().any(|event| is_in_time(event) && is_recent(event.at))
     }),
 ];
 
@@ -80,19 +83,21 @@ impl Subject<'_> {
         for streak in self.run.failed_messages(holder, MessageTopic::Release) {
             arrives_late |=
                 matches!(streak.fate, MessageFate::Delayed | MessageFate::Retransmitted);
-            if streak.fate == MessageFate::Delayed {
-                delay_end = Some(self.run.trace.causes[streak.fault].span.to);
-            }
             // TCP retransmits the same message, which is no retry.
             if matches!(streak.header.route, Route::ToService(_))
                 && streak.fate != MessageFate::Retransmitted
             {
+                if streak.fate == MessageFate::Delayed {
+                    delay_end.get_or_insert(self.run.trace.causes[streak.fault].span.to);
+                }
                 failures.extend(
                     [streak.first].into_iter().chain(streak.is_repeated.then_some(streak.last)),
                 );
             }
         }
-        failures.retain(|at| Some(*at) >= holder.released_at);
+        // A client also sends a release after a request for the lock that got no reply.
+        let is_after_work = |at| Some(at) >= holder.released_at;
+        failures.retain(|at| is_after_work(*at));
         // What fails after a delay may be the delayed release, which finds its server down.
         let is_later = |at: &&Time| delay_end.is_some_and(|end| end < **at);
         let later = failures.iter().filter(is_later).count();
@@ -101,6 +106,7 @@ impl Subject<'_> {
             (event.kind == EventKind::NothingToRelease { client: holder.id }
                 || matches!(event.kind, EventKind::LockEnded { reason, .. } if reason == deletion))
                 && self.run.attempt_at(holder.id, event.at) == holder
+                && is_after_work(event.at)
         };
         let arrivals = self.run.trace.events.iter().filter(is_arrival).count();
         let earlier = failures.len() - later;
@@ -109,7 +115,15 @@ impl Subject<'_> {
 }
 
 /// Runs with claims that few random ones have.
-const RARE: [&str; 7] = [
+const RARE: [&str; 14] = [
+    "service=kubernetes&scenario=delay&renew=on&latency=3092",
+    "library=redsync&scenario=failover&lease=1&abort=on&hold=0.75&nodes=5&retry=200&tries=unlimited",
+    "lease=1.079504&pause=1.75&check=on&abort=on&work=1.75&latency=179.882&jitter=95&worst-backoff=on",
+    "service=shedlock&scenario=custom&lease=70&renew=work&work=300&faults=split:A:acquired~1.75,split:A:acquired~0.15:12,lose:A-service:work~2&lag=0",
+    "service=redlock&scenario=custom&faults=delay:A-service:read:13.75,crash:redis5:read~0.05,delay:service-A:read~0.1:8.5",
+    "service=redlock&scenario=custom&renew=on&abort=on&work=1.331&clients=5&latency=181&seed=1554917918\
+     &faults=pause:E:work~1.9:11,delay:D-service:work~0.5:16,crash:redis1:work~2,delay:D-service:2.5:2.716",
+    "service=redis&scenario=custom&faults=lose:A-service:0,split:A:work~0.4:7.5&starts=0,1.2",
     "service=redlock&scenario=custom&faults=crash:redis1:0.3,delay:A-service:unlock:16",
     "service=redis&scenario=partition&lease=3.25&pause=2.493808&renew=on&work=1.75&hold=3&jitter=174&retry=319.628&release=naive",
     "library=redisson&workload=leader&scenario=custom&lease=6&work=2.647697&faults=split:A:write:5",
