@@ -7,7 +7,7 @@ use std::ops::Index;
 
 use crate::activity::{Activity, Blocker};
 use crate::fact::{AbandonReason, Lease, MessageFate, MessageHeader, MessageTopic};
-use crate::fault::{Fault, OutageMode, Route};
+use crate::fault::{Fault, OutageMode};
 use crate::node::{Attempt, ClientId, ServerId};
 use crate::time::{Duration, Interval, Time};
 
@@ -173,8 +173,8 @@ pub struct FailedMessages {
     pub last: Time,
     /// Whether a later message fails too. The copies that go to several servers count as one.
     pub is_repeated: bool,
-    /// The route of the first failure, with its server.
-    pub(crate) first_route: Route,
+    /// The servers that a message has failed for, as one bit for each.
+    pub(crate) servers: u8,
 }
 
 /// A lease period and its nominal end.

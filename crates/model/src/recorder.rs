@@ -382,7 +382,7 @@ impl Recorder {
         fault: Option<FaultId>,
     ) {
         let Some(fault) = fault else { return };
-        let route = header.route;
+        let server_bit = 1 << header.route.server().map_or(0, |server| server.index());
         if let Route::ToService(server) | Route::FromService(server) = &mut header.route {
             *server = self.causes[fault].fault.target.server().filter(|_| self.profile.servers > 1);
         }
@@ -393,7 +393,8 @@ impl Recorder {
         {
             Some(streak) => {
                 streak.last = at;
-                streak.is_repeated |= route == streak.first_route && streak.first < at;
+                streak.is_repeated |= streak.servers & server_bit != 0 && streak.first < at;
+                streak.servers |= server_bit;
             }
             None => streaks.push(FailedMessages {
                 header,
@@ -403,7 +404,7 @@ impl Recorder {
                 first: at,
                 last: at,
                 is_repeated: false,
-                first_route: route,
+                servers: server_bit,
             }),
         }
     }

@@ -138,16 +138,18 @@ fn sleep_cause(run: &Run, waiter: &ClientAttempt) -> Option<DowntimeCause> {
     let setup = run.setup();
     let library = setup.client_rules.keys();
     let mut events = run.trace.events.iter().rev().filter(|event| waiter.includes(event));
-    let replies = events.find_map(|event| match event.kind {
-        EventKind::AcquireFailed { replies, .. } => Some(replies),
+    let failure = events.find_map(|event| match event.kind {
+        EventKind::AcquireFailed { replies, retry_in, .. } => Some((replies, retry_in)),
         _ => None,
     });
     if library.subscribes_to_release {
-        return (replies? > 0).then_some(DowntimeCause::NoNotification);
+        return (failure?.0 > 0).then_some(DowntimeCause::NoNotification);
     }
-    let awaits_cleanup = library.cleanup == CleanupPolicy::Blocking
-        && replies.is_some_and(|replies| replies < setup.servers());
-    (!awaits_cleanup && !setup.polling_range().end().is_zero()).then_some(DowntimeCause::Polling)
+    // The sleep includes the cleanup, which waits for a silent server until its timeout.
+    let poll = *setup.polling_range().end();
+    let is_mostly_cleanup = library.cleanup == CleanupPolicy::Blocking
+        && failure.is_some_and(|(_, sleep)| sleep > poll * 2);
+    (!is_mostly_cleanup && !poll.is_zero()).then_some(DowntimeCause::Polling)
 }
 
 /// Returns the candidate whose start begins `downtime`, if there has been no leader for a while by then.

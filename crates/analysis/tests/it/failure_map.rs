@@ -1,6 +1,7 @@
 //! Tests that the failure map agrees with single runs, with the search and with the limits.
 
 use locksim_analysis::failure_map::{DataOutcome, FailureMap, FaultSite, Mapper, Statement, Strip};
+use locksim_model::engine::World;
 use locksim_model::limits::Limits;
 use locksim_model::protocol::ReleaseMode;
 use locksim_model::search::{Bounds, FaultKinds, Search, SearchAnswer, SearchSpace};
@@ -111,16 +112,19 @@ fn loss_that_recurs_with_each_attempt_of_the_waiter_has_a_band_each_time() {
     assert_eq!(outcomes, [DataOutcome::Lost, DataOutcome::Safe, DataOutcome::Lost]);
 }
 
-/// Returns whether data is lost if the fault of `strip` ends at an event of its run, or never. A
+/// Returns whether data is lost if the fault of `strip` ends at a step of its run, or never. A
 /// search ends a fault only at a step, so it cannot find a band that lies between two.
 fn has_loss_at_step(map: &FailureMap, strip: &Strip) -> bool {
     let mut losses =
         strip.bands.iter().enumerate().filter(|(_, band)| band.outcome == DataOutcome::Lost);
     losses.any(|(index, band)| {
         let Some(next) = strip.bands.get(index + 1) else { return true };
-        let trace = Trace::of(&map.base.with_faults([band.stops[0].with_amount(next.from)]));
-        let end = trace.causes.faults[0].span.to;
-        let mut remaining = trace.events.iter().map(|event| end.since(event.at));
+        let setup = map.base.with_faults([band.stops[0].with_amount(next.from)]);
+        let (end, mut world) = (Trace::of(&setup).causes.faults[0].span.to, World::new(&setup));
+        let mut remaining = std::iter::from_fn(|| {
+            let at = world.next_event_time()?;
+            world.step(&mut ()).is_continue().then(|| end.since(at))
+        });
         // Boundaries are known to the millisecond.
         remaining.any(|left| millis(1) <= left && band.from + left <= next.from)
     })

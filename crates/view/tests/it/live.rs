@@ -173,9 +173,10 @@ fn clock_never_goes_back_or_stalls() {
 }
 
 /// Asks the model about pauses that the clock has not tried. If another client is still trying when
-/// the clock stops, a longer pause can end differently, and the caption says so.
+/// the clock stops, the caption says that it has not finished, and claims no outcome.
 #[test]
 fn clock_stops_at_a_lost_update_or_where_a_longer_pause_changes_nothing() {
+    let (mut count, mut unfinished) = (0, 0);
     for Paused { run, live } in random_pauses() {
         let outcome = |pause| Outcome::of(run.resolved.edit(|params| params.pause = pause).setup());
         // Behind a pool, chance decides who else gets to write.
@@ -186,6 +187,7 @@ fn clock_stops_at_a_lost_update_or_where_a_longer_pause_changes_nothing() {
         let (stop, whole) = (live.pause_at(f64::MAX), run.params().pause);
         let at_stop = outcome(stop);
         let says_so = live.playhead_at(f64::MAX).caption.contains("has not finished");
+        (count, unfinished) = (count + 1, unfinished + usize::from(says_so));
         if at_stop.lost_updates == 0 && !says_so {
             for longer in [(stop + whole) / 2, whole, whole * 2] {
                 assert_eq!(
@@ -197,6 +199,7 @@ fn clock_stops_at_a_lost_update_or_where_a_longer_pause_changes_nothing() {
             }
         }
     }
+    assert!(unfinished * 10 < count, "{unfinished} of {count} clocks stop early");
 }
 
 #[test]

@@ -283,7 +283,8 @@ impl Holder<'_> {
     fn silence(&self, fault: &ObservedFault, period: LeasePeriod) -> ExpiryCause {
         let (kind, span) = (fault.fault.kind, fault.span);
         // An old primary confirms renewals, so the holder sees no reason to retry.
-        let is_unnoticed = kind == FaultKind::SplitBrain;
+        let is_unnoticed = (self.run.failed_messages(self.attempt, MessageTopic::Renewal))
+            .any(|streak| (streak.fault, streak.fate) == (fault.id, MessageFate::Misdirected));
         if span.duration() >= self.run.setup().granted_lease()
             || fault.topic.is_some()
             || is_unnoticed

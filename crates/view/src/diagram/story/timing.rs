@@ -53,7 +53,7 @@ fn least_important(keyframes: &[Keyframe], total_ms: f64) -> Option<usize> {
     if droppable.is_some() || total_ms <= MAX_DURATION_MS * MAX_SPEEDUP {
         return droppable;
     }
-    // The captions would only flash, so drop the third major keyframe of a kind, unless it is last.
+    // The captions would only flash, so drop the third keyframe of any kind, unless it is last.
     (0..keyframes.len().saturating_sub(1)).find(|&index| {
         keyframes[..index].iter().filter(|other| other.kind == keyframes[index].kind).count() >= 2
     })

@@ -7,6 +7,7 @@ use locksim_analysis::run::ClientAttempt;
 use locksim_analysis::{Run, explain};
 use locksim_model::event::{LockEndReason, MessageTopic};
 use locksim_model::fact::MessageFate;
+use locksim_model::protocol::CleanupPolicy;
 use locksim_model::{ClientId, Duration, Event, EventKind, Route, Time};
 use locksim_params::library::{LibraryId, Renewer};
 use locksim_params::{Keyword, Scenario};
@@ -62,12 +63,21 @@ impl Subject<'_> {
             .map(|event| event.at)
     }
 
-    /// Returns the time between the client's last failed request for the lock and its next one.
+    /// Returns the time between the client's last failed request for the lock and its next one,
+    /// without a cleanup that times out as that request did.
     fn last_sleep(&self) -> Option<Duration> {
-        self.events().rev().filter(|event| event.at <= self.at).find_map(|event| match event.kind {
-            EventKind::AcquireFailed { retry_in, .. } => Some(retry_in),
+        let setup = self.run.setup();
+        let mut events = self.events().rev().filter(|event| event.at <= self.at);
+        let (at, replies, retry_in) = events.find_map(|event| match event.kind {
+            EventKind::AcquireFailed { replies, retry_in, .. } => {
+                Some((event.at, replies, retry_in))
+            }
             _ => None,
-        })
+        })?;
+        let is_blocked = setup.client_rules.keys().cleanup == CleanupPolicy::Blocking
+            && replies < setup.servers();
+        let request = events.find(|event| is_blocked && event.kind == EventKind::LockRequested);
+        Some(request.map_or(retry_in, |request| retry_in.saturating_sub(at.since(request.at))))
     }
 
     /// Returns the longest sleep that the verdict states, which leaves out a library's drift.
@@ -117,7 +127,7 @@ impl Subject<'_> {
 /// Runs with claims that few random ones have.
 const RARE: [&str; 14] = [
     "service=kubernetes&scenario=delay&renew=on&latency=3092",
-    "library=redsync&scenario=failover&lease=1&abort=on&hold=0.75&nodes=5&retry=200&tries=unlimited",
+    "library=redsync&nodes=5&workload=leader&scenario=custom&retry=20000&faults=stop:A:3,crash:redis5:0",
     "lease=1.079504&pause=1.75&check=on&abort=on&work=1.75&latency=179.882&jitter=95&worst-backoff=on",
     "service=shedlock&scenario=custom&lease=70&renew=work&work=300&faults=split:A:acquired~1.75,split:A:acquired~0.15:12,lose:A-service:work~2&lag=0",
     "service=redlock&scenario=custom&faults=delay:A-service:read:13.75,crash:redis5:read~0.05,delay:service-A:read~0.1:8.5",
