@@ -197,6 +197,10 @@ fn find_unanchored_label(diagram: &Diagram) -> Option<String> {
                     && (left..right).contains(&center.x)
             })
         };
+        let is_token = |shape: &Shape| {
+            matches!(shape, Shape::Circle { center, radius, .. }
+                if *radius >= 10.0 && center.distance(text.at) < 35.0)
+        };
         let is_anchored = match behind {
             Shape::Polygon { corners, .. }
                 if bounds(corners).intersects(area)
@@ -206,7 +210,9 @@ fn find_unanchored_label(diagram: &Diagram) -> Option<String> {
             }
             // After a retry, there can be a dot on each side, and an arrow may have moved the label.
             _ if has_dot(area.left - 10.0, area.right + 10.0) => {
-                text.align != Align::Center && has_dot(text.at.x - 25.0, text.at.x + 25.0)
+                // A read's token covers its dot, and is up to 10 px wider on each side.
+                let reach = if diagram.shapes.iter().any(is_token) { 35.0 } else { 25.0 };
+                text.align != Align::Center && has_dot(text.at.x - reach, text.at.x + reach)
             }
             _ => true,
         };
@@ -314,6 +320,9 @@ fn runs_that_once_had_a_layout_defect_have_none() {
          &faults=failover:service:5.5,pause:C:6.5:16,forget:service:checked~1.25:20",
         "scenario=custom&storage=conditional&renew=work&check=on&abort=on&work=11.115\
          &faults=pause:A:10.25:2,split:A:acquired~1.679591",
+        // A token and an arrow lie between a label and its dot.
+        "service=kubernetes&scenario=failover&storage=fencing&fence-reads=on&lease=1.509621&renew=on\
+         &check=on&retry-work=on&clients=4&latency=1110.951&seed=1420100564",
         // Storage rejects 14 writes.
         "service=chubby&scenario=custom&storage=fencing&fence-reads=on&lease=3&renew=off&retry-work=on\
          &work=11.177&clients=5&latency=111&seed=1567077152&lock-delay=7",
