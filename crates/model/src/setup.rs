@@ -405,13 +405,8 @@ impl Setup {
             timeout.deadline(Time::ZERO, reply, profile.granted_lease) < Time::ZERO + unrenewed
         };
         match profile.protocol {
-            // The session of a job or a leader can expire while its library reconnects.
-            Protocol::Sessions(rules)
-                if self.workload.kind().repeats()
-                    && rules.disconnect_timeout.is_some_and(disconnects) =>
-            {
-                true
-            }
+            // A session can expire while its library reconnects.
+            Protocol::Sessions(rules) if rules.disconnect_timeout.is_some_and(disconnects) => true,
             // Only the server's timer matters, and it restarts before the reply reaches the client.
             Protocol::Sessions(rules) if !self.reads_clock(id) => {
                 unrenewed > profile.granted_lease + rules.grace_period + round_trip

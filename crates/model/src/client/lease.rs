@@ -48,10 +48,11 @@ impl Client {
                     self.schedule_clock_check(context);
                 }
             }
-            Some(LockEvent::Denied { replies, retry_in: None, .. }) => {
-                let reason = match replies {
-                    0 => SkipReason::ServiceUnavailable,
-                    _ => SkipReason::LockDenied,
+            Some(LockEvent::Denied { has_quorum, retry_in: None, .. }) => {
+                let reason = if has_quorum {
+                    SkipReason::LockDenied
+                } else {
+                    SkipReason::ServiceUnavailable
                 };
                 self.skip_scheduled_run(reason, context);
                 self.await_next_job(context);
@@ -60,7 +61,7 @@ impl Client {
                 self.skip_scheduled_run(reason, context);
                 self.release(context);
             }
-            Some(LockEvent::Denied { grants, replies, retry_in: Some(retry_in) }) => {
+            Some(LockEvent::Denied { grants, replies, retry_in: Some(retry_in), .. }) => {
                 context.emit(node, EventKind::AcquireFailed { grants, replies, retry_in });
                 context.set_timer(self.id, context.now + retry_in, Timer::Acquire);
             }

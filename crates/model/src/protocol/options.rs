@@ -64,6 +64,8 @@ pub enum LockEvent {
     Denied {
         grants: u8,
         replies: u8,
+        /// Whether a majority of the servers replied.
+        has_quorum: bool,
         /// The delay before the next attempt, or `None` if a scheduled job skips this run.
         retry_in: Option<Duration>,
     },

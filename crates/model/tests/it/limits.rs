@@ -162,6 +162,13 @@ fn holder_survives_pause_within_limit_at_random_times() {
 }
 
 #[test]
+fn job_that_pauses_after_a_minority_of_the_replies_has_no_lock_to_lose() {
+    let query = "library=node-redlock&workload=cron&scenario=custom&work=0&jitter=259.938&nodes=3\
+                 &seed=798583628&faults=pause:A:0.703364:4.2&starts=0.428,0.688938&tries=unlimited";
+    assert!(!loses_lock(&run(*resolve_query(query).params())));
+}
+
+#[test]
 fn limits_hold_if_lease_expires_exactly_at_a_scan() {
     for service in ["etcd", "zookeeper"] {
         for options in ["workload=cron&work=1.75&interval=4.1&unlock=early", "renew=off", "work=8"]

@@ -150,6 +150,7 @@ impl ConnectionLock {
                 Some(LockEvent::Denied {
                     grants: 0,
                     replies: 1,
+                    has_quorum: true,
                     retry_in: self.options.is_blocking.then_some(Duration::ZERO),
                 })
             }

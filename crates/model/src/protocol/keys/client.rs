@@ -323,7 +323,10 @@ impl KeyLock {
                     None if self.options.is_blocking => {
                         LockEvent::WaitFailed(AbortReason::AttemptsExhausted)
                     }
-                    Some(_) | None => LockEvent::Denied { grants, replies, retry_in },
+                    Some(_) | None => {
+                        let has_quorum = self.is_majority(round.replied);
+                        LockEvent::Denied { grants, replies, has_quorum, retry_in }
+                    }
                 })
             }
             Operation::Renew if is_valid => {

@@ -310,7 +310,7 @@ impl RecordLock {
                     interval + context.random.backoff_up_to(RecordRules::max_jitter(interval))
                 };
                 let retry_in = self.options.is_blocking.then_some(retry_in);
-                Some(LockEvent::Denied { grants: 0, replies, retry_in })
+                Some(LockEvent::Denied { grants: 0, replies, has_quorum: replies > 0, retry_in })
             }
             Role::Holder | Role::SteppedDown => {
                 self.schedule_renewal(
