@@ -2,7 +2,7 @@
 
 use super::{Client, HeldLock, Phase};
 use crate::context::Context;
-use crate::event::{AbortReason, EventKind, SkipReason};
+use crate::event::{AbortReason, EventKind};
 use crate::event_queue::{Notification, Timer};
 use crate::fault::Anchor;
 use crate::node::Node;
@@ -48,12 +48,7 @@ impl Client {
                     self.schedule_clock_check(context);
                 }
             }
-            Some(LockEvent::Denied { has_quorum, retry_in: None, .. }) => {
-                let reason = if has_quorum {
-                    SkipReason::LockDenied
-                } else {
-                    SkipReason::ServiceUnavailable
-                };
+            Some(LockEvent::Skipped(reason)) => {
                 self.skip_scheduled_run(reason, context);
                 self.await_next_job(context);
             }
@@ -61,7 +56,7 @@ impl Client {
                 self.skip_scheduled_run(reason, context);
                 self.release(context);
             }
-            Some(LockEvent::Denied { grants, replies, retry_in: Some(retry_in), .. }) => {
+            Some(LockEvent::Denied { grants, replies, retry_in }) => {
                 context.emit(node, EventKind::AcquireFailed { grants, replies, retry_in });
                 context.set_timer(self.id, context.now + retry_in, Timer::Acquire);
             }

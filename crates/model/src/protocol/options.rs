@@ -64,11 +64,11 @@ pub enum LockEvent {
     Denied {
         grants: u8,
         replies: u8,
-        /// Whether a majority of the servers replied.
-        has_quorum: bool,
-        /// The delay before the next attempt, or `None` if a scheduled job skips this run.
-        retry_in: Option<Duration>,
+        /// The delay before the next attempt.
+        retry_in: Duration,
     },
+    /// A scheduled job's request has failed, so it skips this run. It has nothing to release.
+    Skipped(SkipReason),
     /// The library has lost contact with the service, so the session may have expired.
     InDoubt,
     /// The client has lost the lock that it held.

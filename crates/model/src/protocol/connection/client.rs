@@ -147,11 +147,10 @@ impl ConnectionLock {
             }
             (ConnectionState::Locking, Reply::Denied) => {
                 self.enter_state(ConnectionState::Closed, now);
-                Some(LockEvent::Denied {
-                    grants: 0,
-                    replies: 1,
-                    has_quorum: true,
-                    retry_in: self.options.is_blocking.then_some(Duration::ZERO),
+                Some(if self.options.is_blocking {
+                    LockEvent::Denied { grants: 0, replies: 1, retry_in: Duration::ZERO }
+                } else {
+                    LockEvent::Skipped(SkipReason::LockDenied)
                 })
             }
             (ConnectionState::Locking, Reply::Unavailable) if !self.options.is_blocking => {

@@ -8,7 +8,7 @@
 use crate::clock::{ClientClock, LeaseDeadline};
 use crate::context::Context;
 use crate::counter::counters;
-use crate::event::{AbortReason, EventKind};
+use crate::event::{AbortReason, EventKind, SkipReason};
 use crate::event_queue::Timer;
 use crate::fact::{AbandonReason, Fact};
 use crate::message::{Message, Reply, Request};
@@ -323,10 +323,11 @@ impl KeyLock {
                     None if self.options.is_blocking => {
                         LockEvent::WaitFailed(AbortReason::AttemptsExhausted)
                     }
-                    Some(_) | None => {
-                        let has_quorum = self.is_majority(round.replied);
-                        LockEvent::Denied { grants, replies, has_quorum, retry_in }
+                    None if self.is_majority(round.replied) => {
+                        LockEvent::Skipped(SkipReason::LockDenied)
                     }
+                    None => LockEvent::Skipped(SkipReason::ServiceUnavailable),
+                    Some(retry_in) => LockEvent::Denied { grants, replies, retry_in },
                 })
             }
             Operation::Renew if is_valid => {

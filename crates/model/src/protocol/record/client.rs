@@ -4,7 +4,7 @@
 use crate::clock::{ClientClock, LeaseDeadline};
 use crate::context::Context;
 use crate::counter::counters;
-use crate::event::EventKind;
+use crate::event::{EventKind, SkipReason};
 use crate::event_queue::Timer;
 use crate::fact::{AbandonReason, Fact};
 use crate::message::{Message, Reply, Request};
@@ -310,7 +310,11 @@ impl RecordLock {
                     interval + context.random.backoff_up_to(RecordRules::max_jitter(interval))
                 };
                 let retry_in = self.options.is_blocking.then_some(retry_in);
-                Some(LockEvent::Denied { grants: 0, replies, has_quorum: replies > 0, retry_in })
+                Some(match retry_in {
+                    Some(retry_in) => LockEvent::Denied { grants: 0, replies, retry_in },
+                    None if replies > 0 => LockEvent::Skipped(SkipReason::LockDenied),
+                    None => LockEvent::Skipped(SkipReason::ServiceUnavailable),
+                })
             }
             Role::Holder | Role::SteppedDown => {
                 self.schedule_renewal(
