@@ -308,8 +308,9 @@ impl ToleranceSearch {
         };
         let mut phase_end = phase_end_after(Time::ZERO);
         let mut driver = FastForward::until(phase_end);
-        let (notification_delay, mut work_end) =
-            (run.client_rules.sessions().notification_delay, None);
+        let report_delays =
+            [run.client_rules.sessions().notification_delay, run.deadline.unwrap_or_default()];
+        let mut work_end = None;
         while let Some(at) = world.next_event_time().filter(|_| monitor.kept_lock.is_none()) {
             if at >= phase_end {
                 phase_end = phase_end_after(at);
@@ -329,15 +330,14 @@ impl ToleranceSearch {
             let starts = [at].into_iter().chain(earlier).filter(|_| is_point);
             let work_start = (work_end.is_none() && world.is_working(A) && !is_pause)
                 .then(|| (world.now() + MICROSECOND).min(at));
-            // If the library reports a loss late, so much work has to be left after the pause.
+            // If the library reports a loss late, or only when a renewal misses its deadline, so much
+            // work has to be left after the pause.
             work_end = work_end.or(world.is_working(A).then(|| world.now() + holder.work));
-            let last_notified =
-                work_end.map(|end| end - (notification_delay + MICROSECOND)).filter(|start| {
-                    is_pause
-                        && !notification_delay.is_zero()
-                        && world.now() < *start
-                        && *start <= at
-                });
+            let last_notified = report_delays
+                .into_iter()
+                .filter(|delay| is_pause && !delay.is_zero())
+                .filter_map(|delay| Some(work_end? - (delay + MICROSECOND)))
+                .filter(|start| world.now() < *start && *start <= at);
             let starts = starts.chain(work_start).chain(last_notified);
             let result = all_kept(starts.map(|at| visit(&world, at)));
             if result != ProbeResult::Kept {

@@ -34,6 +34,7 @@ fn locks() -> impl Iterator<Item = Resolved> {
         "lease=2&renew=work&check=on&work=2.553&hold=2&unlock=early&latency=250",
         "lease=3.176&abort=on&work=0.185511&hold=1.75&interval=2.85&latency=250",
         "service=zookeeper&workload=cron&work=3&every=2&interval=1.85&deadline=1.85&latency=0&jitter=103&tick=1.35",
+        "service=zookeeper&workload=cron&deadline=0.1&unlock=early",
     ];
     sample(any_setups())
         .take(sweep::input_count(400))
