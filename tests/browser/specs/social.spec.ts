@@ -4,8 +4,8 @@ import { expect, test } from "@playwright/test";
 
 const file = (name: string) => fileURLToPath(new URL(`../../../dist/${name}`, import.meta.url));
 
-// The URL that the site was built for, if any.
-const SITE_URL = process.env.SITE_ADDRESS?.replace(/\/*$/, "/");
+// The URL that the site was built for, if any. A workflow passes a missing value as an empty one.
+const SITE_URL = (process.env.SITE_ADDRESS || undefined)?.replace(/\/*$/, "/");
 
 test("the page has link preview tags, which include the site's URL only if it is known", async ({ page }) => {
   await page.goto("./");
