@@ -14,8 +14,8 @@ use super::network::Transport;
 use super::node::ClientId;
 use super::outcome::StorageGuarantee;
 use super::protocol::{
-    ClientRules, LockOptions, Protocol, RecordRules, RenewalRetry, SilenceTimeout, reply_timeout,
-    round_trip_timeout,
+    ClientRules, ConnectionPolicy, LockOptions, Protocol, RecordRules, RenewalRetry,
+    SilenceTimeout, reply_timeout, round_trip_timeout,
 };
 use super::random::Backoff;
 use super::service::{Service, ServiceProfile};
@@ -386,6 +386,33 @@ impl Setup {
     /// without faults or jitter.
     pub(super) fn can_expire_between_renewals(&self, id: ClientId) -> bool {
         self.can_expire_within(&self.profile(), id, self.renewal_gap())
+    }
+
+    /// Returns whether, with the worst jitter and without faults, a renewal can reach the service
+    /// after the lease has expired, or its reply can reach a library that has given up.
+    pub(super) fn can_renew_too_late(&self) -> bool {
+        let (profile, round_trip) = (self.profile(), self.max_latency() * 2);
+        let lease = profile.granted_lease;
+        let mut send_gap = self.max_renewal_gap().saturating_sub(round_trip);
+        let Protocol::Sessions(rules) = profile.protocol else {
+            return send_gap + self.jitter > lease;
+        };
+        // Both times count from the previous renewal. A periodic check can come at any moment.
+        let due = |timeout, reply| {
+            SilenceTimeout { check_interval: Duration::ZERO, ..timeout }
+                .deadline(Time::ZERO, Time::ZERO + reply, lease)
+                .since(Time::ZERO)
+        };
+        let can_elapse = |timeout| due(timeout, self.latency * 2) < self.max_renewal_gap();
+        // A library that closes a silent connection renews only once it has reconnected.
+        if let Some(timeout) = rules.disconnect_timeout.filter(|&timeout| can_elapse(timeout))
+            && let ConnectionPolicy::Close { max_backoff } = rules.on_leader_loss
+        {
+            let backoff = self.client_rules.sessions().reconnect_delay + max_backoff;
+            send_gap = send_gap.max(due(timeout, round_trip) + backoff);
+        }
+        send_gap + self.jitter > lease + rules.grace_period
+            || can_elapse(rules.session_loss_timeout)
     }
 
     /// Returns the [`max_renewal_gap`](Self::max_renewal_gap) without jitter.

@@ -137,7 +137,7 @@ impl World {
         }
         let (holder, never_expires) = (&self.clients[id.index()], !self.profile().expires());
         match holder.status() {
-            Hung => never_expires || holder.keeps_renewing(self.now) && !self.may_lapse(id),
+            Hung => never_expires || holder.keeps_renewing(self.now) && !self.may_lapse(),
             Exited => never_expires,
             // The client does not know that it holds the lock, and will never find out unless the
             // grant is still in flight.
@@ -149,9 +149,9 @@ impl World {
 
     /// Returns whether a holder that keeps renewing can still lose its lock. If its renewals are
     /// only just in time, jitter decides each of them anew.
-    fn may_lapse(&self, id: ClientId) -> bool {
+    fn may_lapse(&self) -> bool {
         let setup = self.setup();
-        self.has_lapsing_key() || !setup.jitter.is_zero() && setup.can_expire_between_renewals(id)
+        self.has_lapsing_key() || !setup.jitter.is_zero() && setup.can_renew_too_late()
     }
 
     /// Returns whether a holder's key expires between its renewals. Even if each renewal recreates

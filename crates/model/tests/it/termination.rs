@@ -171,3 +171,20 @@ fn hung_holder_whose_key_lapses_between_renewals_leaves_the_end_open() {
         assert_eq!(outcome.ending, RunEndReason::Truncated);
     }
 }
+
+#[test]
+fn hung_holder_blocks_forever_only_if_jitter_cannot_make_a_renewal_late() {
+    use RunEndReason::{Complete, Deadlock, Truncated};
+    for (query, ending) in [
+        ("service=redis&interval=4.9&latency=100&jitter=1", Deadlock),
+        ("service=zookeeper&lease=30&interval=21&jitter=1", Deadlock),
+        ("service=zookeeper&lease=6&interval=4.2&jitter=5", Deadlock),
+        ("service=redis&interval=4.9&jitter=150", Complete),
+        // B acquires the lock, but only after the horizon.
+        ("service=redlock&lease=4&interval=1.32&latency=5&jitter=1500", Truncated),
+        ("library=etcd&lease=4&interval=2.8&latency=5&jitter=600", Complete),
+    ] {
+        let trace = run_query(&format!("scenario=hang&renew=on&{query}"));
+        assert_eq!(trace.outcome.ending, ending, "{query}");
+    }
+}
