@@ -41,8 +41,9 @@ pub fn write_site_url(sh: &Shell, url: &str) -> Result<()> {
     let page = "dist/index.html";
     sh.write_file(page, with_url_tags(&sh.read_file(page)?, url)?)?;
     let not_found_page = "dist/404.html";
-    let html = sh.read_file(not_found_page)?;
-    sh.write_file(not_found_page, html.replace("\"./\"", &format!("\"{url}\"")))?;
+    // The content security policy would block a `<base>` under any other origin.
+    let html = sh.read_file(not_found_page)?.replace("<a href=\"./", "<a href=\"");
+    sh.write_file(not_found_page, html.replace("<a href=\"", &format!("<a href=\"{url}")))?;
     Ok(sh.write_file("dist/oembed.json", oembed(url))?)
 }
 

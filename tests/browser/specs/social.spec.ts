@@ -53,5 +53,7 @@ for (const colorScheme of ["light", "dark"] as const) {
     expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBeLessThanOrEqual(320);
     const link = page.getByRole("link", { name: "Lock simulator", exact: true });
     expect(await link.evaluate((link: HTMLAnchorElement) => link.href)).toBe(SITE_URL ?? baseURL);
+    const targets = await page.evaluate(() => [...document.links].map((link) => link.href));
+    expect(targets.filter((url) => !existsSync(file(url.replace(SITE_URL ?? baseURL!, ""))))).toEqual([]);
   });
 }
