@@ -5,11 +5,13 @@ const { script, wasm, chunk } = /** @type {HTMLElement} */ (document.querySelect
 const resolveUrl = (file) => new URL(file, document.baseURI).href;
 
 const query = new URLSearchParams(location.search);
-const hasQuery = location.search.length > 1;
+// `first-paint.js` sets this on the pages whose static HTML shows a run.
+const isLinked = "linked" in document.documentElement.dataset;
+const isRunPage = chunk === "page";
 const theme = query.get("theme");
 if (theme === "light" || theme === "dark") document.documentElement.dataset.theme = theme;
 // Redirect legacy embed URLs to the figure page.
-if (["on", "1", "true"].includes(query.get("embed"))) location.replace(`v1/${location.search}`);
+if (isRunPage && ["on", "1", "true"].includes(query.get("embed"))) location.replace(`v1/${location.search}`);
 
 async function load() {
   const code = fetch(resolveUrl(wasm));
@@ -17,19 +19,19 @@ async function load() {
   // The preview of a link needs only the core, which therefore gets all the bandwidth first. Only a
   // release has chunks.
   const prefetch = () => app.prefetch?.(chunk);
-  if (hasQuery) (await code).clone().arrayBuffer().then(prefetch, prefetch);
+  if (isLinked) (await code).clone().arrayBuffer().then(prefetch, prefetch);
   else prefetch();
   await app.default({ module_or_path: code });
   const components = app.load_components();
   // Yield so that the components are already downloading while the preview is drawn.
   await null;
-  showPreview(app.preview);
+  if (isRunPage) showPreview(app.preview);
   const loaded = await components;
   await start(() => loaded.mount(() => new Worker(new URL("worker.js", resolveUrl(script)), { type: "module" })));
 }
 
 const staticHtml = document.getElementById("simulator").innerHTML;
-if (hasQuery && document.querySelector("#simulator .run")) showWaiting();
+if (isLinked) showWaiting();
 load().catch((error) => {
   for (const name of ["disclosure", "panel", "map"]) delete document.documentElement.dataset[name];
   showFailure(error, staticHtml);

@@ -180,6 +180,7 @@ addEventListener("keydown", (event) => {
 
 // If the host page sizes the frame to fit, the figure never needs to scroll.
 root.toggleAttribute("data-fit", parent !== window && (isInElement || location.hash === "#fit"));
+container.toggleAttribute("data-in-element", isInElement);
 root.toggleAttribute("data-no-site", !/^http.*\/v1\/[^/]*$/.test(document.baseURI.split(/[?#]/)[0]));
 document.querySelector(".failure button").addEventListener("click", () => location.reload());
 

@@ -24,9 +24,10 @@ use crate::app::state::panels::Panel;
 /// for long runs, quizzes, exercises, presentations, or URLs with a playback position. Nor has the
 /// page one if a notice would move it.
 pub fn preview() -> bool {
-    let figure = find("#simulator").and_then(|root| root.get_attribute("data-figure"));
-    let placement = if figure.is_some() { Placement::Embedded } else { Placement::Page };
-    let (query, notices) = Query::parse(&figure.unwrap_or_else(browser::query_string));
+    let Some(root) = find("#simulator") else { return false };
+    let placement =
+        if root.has_attribute("data-figure") { Placement::Embedded } else { Placement::Page };
+    let (query, notices) = Query::parse(&browser::run_query_string(&root));
     let has_notice = !notices.is_empty() || query.run().params().rule_violation().is_some();
     let view = query.view;
     let is_static_view =

@@ -44,7 +44,7 @@ pub fn mount_figure(root: HtmlElement) {
 
 /// Empties `root`. Returns its query string, and whether it shows the exercises.
 fn take_query(root: &HtmlElement) -> (String, bool) {
-    let query = root.get_attribute("data-figure").unwrap_or_else(browser::query_string);
+    let query = browser::run_query_string(root);
     let is_course = browser::page_name() == "exercises" || Query::parse(&query).0.view.exercise > 0;
     root.set_text_content(None);
     (query, is_course)

@@ -4,7 +4,8 @@ use std::collections::BTreeMap;
 
 use askama::Template;
 use locksim_params::alias::{ALIASES, Scope};
-use locksim_params::{KEYS, ValueKind, schema};
+use locksim_params::{KEYS, PageKeys, ValueKind, schema};
+use locksim_view::course::LessonQuery;
 use serde_json::json;
 
 use super::contract::{ATTRIBUTES, EVENTS, EventDelivery};
@@ -13,6 +14,18 @@ use super::contract::{ATTRIBUTES, EVENTS, EventDelivery};
 #[derive(Template)]
 #[template(path = "keys.d.ts", escape = "none")]
 pub struct TypeDeclarations;
+
+/// The script that runs before the first paint of the simulator and the lesson.
+#[derive(Template)]
+#[template(path = "first-paint.js", escape = "none")]
+pub struct FirstPaintScript;
+
+/// Returns a JSON object with the keys that make each of those pages differ from its static HTML.
+fn content_keys_json() -> String {
+    let names = |keys: PageKeys| keys.content_keys().collect::<Vec<&str>>();
+    json!({ "simulator": names(PageKeys::of_run()), "lesson": names(LessonQuery::keys()) })
+        .to_string()
+}
 
 /// Returns a JSON array of the URL parameters that accept the value `on`. The custom element treats
 /// them as boolean attributes.

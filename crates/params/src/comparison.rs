@@ -75,7 +75,7 @@ impl Query {
                 .find(|key| key.name == current && (key.affects_run() || **key == &schema::LIBRARY))
             {
                 Some(key) => parser.parse_key(key, value),
-                None => parser.notices.push(Notice::unknown_key(name)),
+                None => parser.notices.push(Notice::unknown_key(name, None)),
             }
         }
         parser.validate();

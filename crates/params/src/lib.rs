@@ -31,6 +31,7 @@ pub mod library;
 mod library_id;
 mod notice;
 mod options;
+mod page_keys;
 mod params;
 mod parser;
 pub mod presets;
@@ -60,6 +61,7 @@ pub use keyword::Keyword;
 use locksim_model::{Duration, StorageCheckKind};
 pub use notice::Notice;
 pub use options::{changed_options, options};
+pub use page_keys::PageKeys;
 pub use params::Params;
 pub use parser::{QueryParser, extract_query};
 pub use quiz::{Quiz, QuizSubject};
@@ -237,7 +239,7 @@ impl Query {
                     parser.mark_seen(schema::COMPARE);
                     compare = Some(value);
                 }
-                None => parser.notices.push(Notice::unknown_key(&name)),
+                None => parser.notices.push(PageKeys::of_run().unknown_key(&name)),
                 Some(key) => parser.parse_key(key, &value),
             }
         }

@@ -17,6 +17,8 @@ pub enum Notice {
     UnknownKey {
         /// The parameter's name, truncated if it is long.
         key: String,
+        /// The parameter of which it is a likely typo, if any.
+        intended: Option<&'static str>,
     },
     /// A URL parameter has a value that is malformed or out of range.
     InvalidValue {
@@ -93,8 +95,8 @@ pub enum Notice {
 
 impl Notice {
     /// Returns the notice for an unknown URL parameter. A long name is truncated.
-    pub fn unknown_key(key: &str) -> Notice {
-        Notice::UnknownKey { key: quotable(key) }
+    pub(super) fn unknown_key(key: &str, intended: Option<&'static str>) -> Notice {
+        Notice::UnknownKey { key: quotable(key), intended }
     }
 
     pub(super) fn invalid_fault(position: usize, entry: &str) -> Notice {
@@ -145,7 +147,7 @@ impl Notice {
     /// page does instead.
     pub fn message(&self) -> String {
         match self {
-            Notice::UnknownKey { key } => format!("Unknown key: {key}."),
+            Notice::UnknownKey { key, .. } => format!("Unknown key: {key}."),
             Notice::InvalidValue { key, value, allowed, .. } => {
                 let value = if value.is_empty() { "(empty)" } else { value.as_str() };
                 format!("Invalid value for {key}: {value}. Expected {allowed}.")
@@ -218,7 +220,10 @@ impl Notice {
     /// Returns the sentence that says what the page does instead, such as "Using 5."
     fn fallback_message(&self) -> Option<String> {
         match self {
-            Notice::UnknownKey { .. }
+            Notice::UnknownKey { key, intended: Some(intended) } => {
+                Some(format!("Did you mean {intended}? Ignoring {key}."))
+            }
+            Notice::UnknownKey { intended: None, .. }
             | Notice::InvalidFault { .. }
             | Notice::MissingFaultTarget { .. } => Some("Ignoring it.".into()),
             Notice::InvalidValue { fallback, .. } | Notice::ConflictingValue { fallback, .. } => {

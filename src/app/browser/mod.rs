@@ -9,14 +9,24 @@ use std::cell::Cell;
 
 use gloo_events::{EventListener, EventListenerOptions};
 use leptos::prelude::*;
-use locksim_params::{Keyword, ThemeChoice};
+use locksim_params::{Keyword, PageKeys, ThemeChoice};
 use wasm_bindgen::JsCast as _;
 use wasm_bindgen::closure::Closure;
 use web_sys::{Element, IntersectionObserver, IntersectionObserverEntry, ResizeObserver};
 
-/// Returns the query string of the current URL.
-pub fn query_string() -> String {
-    window().location().search().unwrap_or_default()
+/// Returns the query string of the current URL, without the keys that are foreign to this page.
+pub fn query_string(keys: &PageKeys) -> String {
+    keys.drop_foreign(&window().location().search().unwrap_or_default())
+}
+
+/// Returns the query string of the run that the page or the figure in `root` is to show.
+pub fn run_query_string(root: &Element) -> String {
+    match root.get_attribute("data-figure") {
+        // Only the author sets the attributes of the custom element, so none of them is foreign.
+        Some(query) if root.has_attribute("data-in-element") => query,
+        Some(query) => PageKeys::of_run().drop_foreign(&query),
+        None => query_string(&PageKeys::of_run()),
+    }
 }
 
 /// Returns the document's base URL, or an empty string during prerendering. Inside the custom

@@ -82,7 +82,7 @@ impl CheckState {
         }
         self.query.set(query);
         self.stated.set(stated);
-        self.has_input.set(!query_string.trim_start_matches('?').is_empty());
+        self.has_input.set(CheckQuery::keys().has_content_key(query_string));
         self.field_errors.set(errors);
         self.notices.set(others);
         self.last_typed_key.set_value(None);
@@ -150,9 +150,9 @@ impl CheckState {
 /// The "Check my lock" page, with its form and report.
 #[component]
 pub fn CheckPage() -> impl IntoView {
-    let check = CheckState::new(&browser::query_string());
-    let listener =
-        window_event_listener(leptos::ev::popstate, move |_| check.load(&browser::query_string()));
+    let address = || browser::query_string(&CheckQuery::keys());
+    let check = CheckState::new(&address());
+    let listener = window_event_listener(leptos::ev::popstate, move |_| check.load(&address()));
     on_cleanup(move || listener.remove());
     Effect::new(move || browser::set_theme(check.query.read().theme));
     let request = Memo::new(move |_| check.valid_query().map(ReportRequest));

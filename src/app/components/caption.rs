@@ -4,6 +4,7 @@ use leptos::prelude::*;
 use locksim_analysis::explanation::Tone;
 use locksim_analysis::quiz::{Answer, QuizQuestion};
 use locksim_view::diagram::Placement;
+use locksim_view::export::page_url;
 use locksim_view::player::Viewing;
 use locksim_view::text::quiz::{answer_label, feedback};
 use locksim_view::text::{Verdict, intro_caption};
@@ -226,11 +227,11 @@ pub fn Answers() -> impl IntoView {
 pub fn PrintedUrl() -> impl IntoView {
     let (url, mode) = (use_url(), use_mode());
     let href = move || {
-        url.track();
-        browser::url()
+        let (query, page) = (url.query(), browser::url());
+        (!page.is_empty()).then(|| page_url(&page, &query))
     };
     let is_spoiler = move || mode.get().hides_outcome();
-    view! { <p class="printed" hidden=move || href().is_empty() || is_spoiler()>"This run: " {href}</p> }
+    view! { <p class="printed" hidden=move || href().is_none() || is_spoiler()>"This run: " {href}</p> }
 }
 
 /// The button that plays, pauses or replays the run, or cancels a live pause.

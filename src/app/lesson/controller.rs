@@ -49,7 +49,8 @@ impl Lesson {
             scroller: expect_context(),
         };
         lesson.load(query_string);
-        let in_address = || LessonQuery::parse(&browser::query_string()).0;
+        let address = || browser::query_string(&LessonQuery::keys());
+        let in_address = move || LessonQuery::parse(&address()).0;
         Effect::new(move || {
             let (query, before) = (lesson.query(), in_address());
             browser::set_theme(query.theme);
@@ -61,7 +62,7 @@ impl Lesson {
             // A jump to a section of the article also fires this event.
             browser::listen(&window(), "popstate", move |_| {
                 if in_address() != lesson.query() {
-                    lesson.load(&browser::query_string());
+                    lesson.load(&address());
                 }
             });
             browser::intercept_links("a[href^='?step=']", move |_, query| {

@@ -7,7 +7,8 @@ use controller::Lesson;
 use leptos::prelude::*;
 use locksim_params::{Query, schema};
 use locksim_view::course::{
-    Activity, Control, Example, LessonPosition, NUMBERED_CHAPTERS, Protection, TAKEAWAYS,
+    Activity, Control, Example, LessonPosition, LessonQuery, NUMBERED_CHAPTERS, Protection,
+    TAKEAWAYS,
 };
 use locksim_view::diagram::Placement;
 use locksim_view::text::format_duration;
@@ -31,7 +32,8 @@ use crate::app::state::url::Change;
 /// Replaces the content of `root` with the lesson.
 pub fn mount_lesson(root: HtmlElement) {
     root.set_text_content(None);
-    mount_to(root, || view! { <LessonPage query=browser::query_string() /> }).forget();
+    let query = browser::query_string(&LessonQuery::keys());
+    mount_to(root, || view! { <LessonPage query /> }).forget();
 }
 
 /// The step that a query string names.

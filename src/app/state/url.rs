@@ -5,8 +5,8 @@ use locksim_check::query::CheckQuery;
 use locksim_model::{Duration, StorageCheckKind};
 use locksim_params::presets::{ChoiceTracker, UserChoice};
 use locksim_params::{
-    Controls, EditSequence, KEYS, Key, Notice, Params, Query, Resolved, ResolvedQuery, ViewOptions,
-    schema,
+    Controls, EditSequence, KEYS, Key, Notice, PageKeys, Params, Query, Resolved, ResolvedQuery,
+    ViewOptions, schema,
 };
 use locksim_view::diagram::live::has_pause;
 use locksim_view::diagram::{HandleKind, Placement};
@@ -237,7 +237,7 @@ impl UrlState {
         Effect::new(move || {
             self.sync_history(true);
             browser::listen(&window(), "popstate", move |_| {
-                let address = browser::query_string();
+                let address = browser::query_string(&PageKeys::of_run());
                 // Leaving a reserved entry must not undo what the user has done instead.
                 let is_shown = *Query::parse(&address).0 == *self.query_untracked();
                 if self.player.send(Input::EndReservation) || !is_shown {

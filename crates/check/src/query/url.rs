@@ -5,7 +5,8 @@ use locksim_params::alias::Scope;
 use locksim_params::library::{LibraryId, SymptomId};
 use locksim_params::schema;
 use locksim_params::{
-    Key, Keyword, MAX_QUERY_LEN, Notice, Params, Query, QueryParser, ThemeChoice, Value, ValueKind,
+    Key, Keyword, MAX_QUERY_LEN, Notice, PageKeys, Params, Query, QueryParser, ThemeChoice, Value,
+    ValueKind,
 };
 
 use super::{
@@ -58,6 +59,23 @@ fn parse_keywords<T: Keyword>(parser: &mut QueryParser, key: &'static str, text:
 }
 
 impl CheckQuery {
+    /// Returns the keys of the checker's page.
+    pub fn keys() -> PageKeys {
+        let mut names = vec![
+            schema::LIBRARY.name,
+            schema::THEME.name,
+            LONGEST_GAP_KEY,
+            PROTECTS_KEY,
+            STORE_KEY,
+            SYMPTOM_KEY,
+            ALLOW_KEY,
+            UNMODELED_KEY,
+        ];
+        names.extend(RequirementKey::KEYWORDS);
+        names.extend(lock_keys().map(|key| key.name));
+        PageKeys::new(&names, &[Scope::Key, Scope::Requirement])
+    }
+
     /// Returns the keys in the query string `stated` that make no difference to this lock.
     pub fn ignored_keys(&self, stated: &str) -> Vec<&'static str> {
         let is_ignored = |key: &&Key| {
@@ -103,7 +121,7 @@ impl CheckQuery {
                     self.unmodeled =
                         self.unmodeled.with(parse_keywords(parser, UNMODELED_KEY, value))
                 }
-                _ => parser.notices.push(Notice::unknown_key(name)),
+                _ => parser.notices.push(CheckQuery::keys().unknown_key(name)),
             }
         }
     }

@@ -9,9 +9,10 @@ use locksim_check::text::Report;
 use locksim_check::text::form::{CheckForm, FormField};
 use locksim_check::text::lookup::look_up;
 use locksim_model::StorageCheckKind;
+use locksim_params::alias::ALIASES;
 use locksim_params::library::LibrarySpec;
 use locksim_params::schema;
-use locksim_params::{KEYS, Key, Params, Query, ValueKind};
+use locksim_params::{KEYS, Key, Notice, Params, Query, ValueKind};
 use locksim_test_support::sweep;
 
 use crate::support::{assessment, checks, query};
@@ -19,6 +20,23 @@ use crate::support::{assessment, checks, query};
 fn inputs(query: &CheckQuery) -> Vec<FormField> {
     let CheckForm { lock, advanced, protection, requirements } = CheckForm::of(query);
     [vec![FormField::Lock], lock, advanced, protection, requirements].concat()
+}
+
+#[test]
+fn page_keeps_exactly_the_keys_that_the_parser_knows() {
+    let own = "protects store symptom allow unmodeled longest-gap skew outage wait acquire";
+    let names = KEYS.iter().map(|key| key.name).chain(ALIASES.iter().map(|alias| alias.old));
+    for name in names.chain(own.split(' ')).chain(["ref"]) {
+        let pair = format!("{name}=1");
+        let notices = CheckQuery::parse(&pair).1;
+        let is_known = !notices.iter().any(|notice| matches!(notice, Notice::UnknownKey { .. }));
+        assert_eq!(
+            CheckQuery::keys().has_content_key(&pair),
+            is_known && name != "theme",
+            "{name}"
+        );
+    }
+    assert!(CheckQuery::parse("outtage=5").1[0].to_string().contains("Did you mean outage?"));
 }
 
 #[test]

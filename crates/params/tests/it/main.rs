@@ -3,6 +3,7 @@
 mod aliases;
 mod comparisons;
 mod library;
+mod page_keys;
 mod presets;
 mod queries;
 mod scenarios;

@@ -1,7 +1,7 @@
 //! The order of the lesson's steps, the URL that names one, and the feedback on a prediction.
 
 use locksim_analysis::quiz::{Answer, QuizQuestion};
-use locksim_params::{Query, ThemeChoice};
+use locksim_params::{PageKeys, Query, QueryParser, ThemeChoice, schema};
 
 use super::chapter::{Chapter, Step};
 use super::chapters::{CHAPTERS, NUMBERED_CHAPTERS};
@@ -13,6 +13,9 @@ pub fn grade_prediction(question: &QuizQuestion, given: Answer) -> String {
     let grade = if given == question.correct_answer { "correct" } else { "incorrect" };
     format!("Your answer “{}” is {grade}.", answer_label(given, question.subject))
 }
+
+/// The name of the URL parameter for [`LessonQuery::position`].
+const STEP_KEY: &str = "step";
 
 /// The query string of the lesson's page.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -26,14 +29,25 @@ pub struct LessonQuery {
 }
 
 impl LessonQuery {
+    /// Returns the keys of the lesson's page.
+    pub fn keys() -> PageKeys {
+        PageKeys::new(&[STEP_KEY, schema::THEME.name, schema::PRESENT.name], &[])
+    }
+
     /// Parses a query string, with or without the leading question mark. Also returns a message for
     /// each invalid value, which is replaced by its default.
     pub fn parse(text: &str) -> (LessonQuery, Vec<String>) {
-        let (steps, others): (Vec<&str>, Vec<&str>) =
-            text.trim_start_matches('?').split('&').partition(|pair| pair.starts_with("step="));
-        let (query, notices) = Query::parse(&others.join("&"));
-        let mut messages: Vec<String> = notices.iter().map(ToString::to_string).collect();
-        let id = steps.last().and_then(|pair| pair.strip_prefix("step="));
+        let (mut parser, mut id) = (QueryParser::new(Query::default()), None);
+        for (name, value) in form_urlencoded::parse(text.trim_start_matches('?').as_bytes()) {
+            match &*name {
+                STEP_KEY => id = Some(value),
+                schema::name::THEME => parser.parse_key(&schema::THEME, &value),
+                schema::name::PRESENT => parser.parse_key(&schema::PRESENT, &value),
+                _ => parser.notices.push(LessonQuery::keys().unknown_key(&name)),
+            }
+        }
+        let mut messages: Vec<String> = parser.notices.iter().map(ToString::to_string).collect();
+        let id = id.as_deref();
         let position = LessonPosition::all().find(|position| Some(position.step().id) == id);
         if let (Some(id), None) = (id, position) {
             let ids: Vec<&str> = LessonPosition::all().map(|position| position.step().id).collect();
@@ -42,7 +56,7 @@ impl LessonQuery {
                 ids.join(", ")
             ));
         }
-        let (position, view) = (position.unwrap_or_default(), query.view);
+        let (position, view) = (position.unwrap_or_default(), parser.query.view);
         (LessonQuery { position, theme: view.theme, present: view.present }, messages)
     }
 

@@ -129,6 +129,14 @@ fn url_names_step_and_unknown_step_is_reported() {
 }
 
 #[test]
+fn url_drops_foreign_keys_and_reports_typos_and_invalid_values() {
+    let parse = |query| LessonQuery::parse(&LessonQuery::keys().drop_foreign(query));
+    assert_eq!(parse("?fbclid=1&step=crash&t=x"), LessonQuery::parse("step=crash"));
+    assert_eq!(parse("setp=crash").1, ["Unknown key: setp. Did you mean step? Ignoring setp."]);
+    assert!(parse("present=maybe").1[0].starts_with("Invalid value for present: maybe."));
+}
+
+#[test]
 fn examples_are_canonical_and_have_verdicts_that_their_text_describes() {
     let describe = |position: LessonPosition| {
         let activity = &position.step().activity;

@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-use locksim_params::{Keyword, Query, QuizSubject, Resolved, ResolvedQuery, ThemeChoice};
+use locksim_params::{Keyword, PageKeys, Query, QuizSubject, Resolved, ResolvedQuery, ThemeChoice};
 use locksim_view::cards::has_cards;
 use locksim_view::diagram::live::has_pause;
 use locksim_view::embed::{
@@ -142,7 +142,7 @@ fn FencingGapWarning(shown: Memo<ResolvedQuery>, choices: RwSignal<EmbedOptions>
 /// The embed code in the embedding guide, for the run in the guide's URL.
 #[component]
 pub fn GuideEmbed() -> impl IntoView {
-    let (query, notices) = Query::parse(&browser::query_string());
+    let (query, notices) = Query::parse(&browser::query_string(&PageKeys::of_run()));
     let choices = RwSignal::new(EmbedOptions::new(Host::Html));
     // The guide's first figure is static HTML, so that it needs no WebAssembly for the default run.
     if let Some(figure) = browser::find("#your-figure") {
