@@ -12,8 +12,8 @@ use locksim_view::text::{Verdict, intro_caption};
 use super::reason::Reason;
 use crate::app::browser;
 use crate::app::context::{
-    use_mode, use_navigator, use_pauser, use_playback, use_player, use_quiz, use_run, use_timeline,
-    use_url,
+    use_mode, use_navigator, use_pauser, use_playback, use_player, use_quiz, use_run, use_scroller,
+    use_timeline, use_url,
 };
 use crate::app::state::player::PlayerState;
 use crate::app::state::run::RunState;
@@ -192,7 +192,7 @@ fn verdict(run: RunState, player: PlayerState) -> Verdict {
 #[component]
 pub fn Answers() -> impl IntoView {
     let (run, quiz) = (use_run(), use_quiz());
-    let (navigator, mode) = (use_navigator(), use_mode());
+    let (navigator, mode, scroller) = (use_navigator(), use_mode(), use_scroller());
     let is_figure = use_url().place() == Placement::Embedded;
     let given = move || quiz.answered().map(|(_, answer)| answer);
     let puzzle = Memo::new(move |_| {
@@ -208,6 +208,7 @@ pub fn Answers() -> impl IntoView {
                 given => (given == answer).then_some("wrong"),
             };
             let on_click = move |_| {
+                scroller.reveal_above_buttons();
                 if given().is_none() {
                     navigator.answer_quiz(answer);
                 }
@@ -251,7 +252,9 @@ pub fn PlayButton() -> impl IntoView {
         }
     };
     let name = move || state().0;
+    let scroller = use_scroller();
     let on_click = move |_| {
+        scroller.reveal_above_buttons();
         if player.get_untracked().awaits_resume() {
             return pauser.cancel();
         }

@@ -3,21 +3,25 @@
 use leptos::prelude::*;
 
 use crate::app::browser;
-use crate::app::context::{use_cards, use_mode, use_url};
+use crate::app::context::{use_cards, use_mode, use_scroller, use_url};
 use crate::app::lazy::views::{Chunk, Lazy};
 use crate::app::state::mode::CardsVisibility;
 
 /// The button that opens and closes the state view.
 #[component]
 pub fn CardsToggle() -> impl IntoView {
-    let (cards, mode) = (use_cards(), use_mode());
+    let (cards, mode, scroller) = (use_cards(), use_mode(), use_scroller());
     let is_open = move || mode.get().shows_cards();
+    let toggle = move |_| {
+        scroller.reveal_above_buttons();
+        cards.choose(!untrack(is_open));
+    };
     view! {
         <button
             class="txt cards-toggle js"
             data-id="state"
             disabled=move || mode.get().cards == CardsVisibility::Unavailable
-            on:click=move |_| cards.choose(!untrack(is_open))
+            on:click=toggle
         >
             {move || if is_open() { "Hide the state" } else { "Show the state" }}
         </button>
@@ -27,14 +31,18 @@ pub fn CardsToggle() -> impl IntoView {
 /// The switch between the timeline and the state view.
 #[component]
 pub fn ViewSwitch() -> impl IntoView {
-    let (cards, mode) = (use_cards(), use_mode());
+    let (cards, mode, scroller) = (use_cards(), use_mode(), use_scroller());
     let button = move |label: &'static str, shows_cards: bool| {
+        let choose = move |_| {
+            cards.choose(shows_cards);
+            scroller.reveal();
+        };
         view! {
             <button
                 data-id=label
                 disabled=move || mode.get().cards == CardsVisibility::Unavailable
                 aria-pressed=move || (mode.get().shows_cards() == shows_cards).to_string()
-                on:click=move |_| cards.choose(shows_cards)
+                on:click=choose
             >
                 {label}
             </button>

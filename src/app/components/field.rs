@@ -4,7 +4,7 @@ use leptos::prelude::*;
 use locksim_model::Duration;
 use locksim_params::presets::UserChoice;
 use locksim_params::{Key, Keyword, Notice, Params, Query, Value, ValueKind, schema};
-use web_sys::{HtmlInputElement, KeyboardEvent};
+use web_sys::{Event, HtmlInputElement, KeyboardEvent};
 
 use crate::app::browser;
 use crate::app::context::{use_mode, use_navigator, use_pauser, use_player, use_url};
@@ -120,9 +120,12 @@ pub fn NumberField(
         }
         own_params.set_value(Some(url.query().params));
     };
-    let confirm = move |input: HtmlInputElement| {
+    let confirm = move |event: Event| {
+        let input = event_target::<HtmlInputElement>(&event);
         let Some(Draft { before, .. }) = draft.try_update(Option::take).flatten() else { return };
         if let Err(message) = parse_input(&before, key, &input.value()) {
+            // The stage would scroll to a result, but there is only this message.
+            event.stop_propagation();
             navigator.edit(change, |params| *params = before);
             own_params.set_value(Some(url.query().params));
             error.set(Some(format!("{message} Using {}.", key.kind.text_with_unit(value()))));
@@ -167,7 +170,7 @@ pub fn NumberField(
             maxlength="40"
             value=untrack(text)
             on:input:target=move |event| on_input(event.target().value())
-            on:change:target=move |event| confirm(event.target())
+            on:change=confirm
             on:click:target=move |event| browser::select_input_text(&event.target())
             on:focus=on_focus
             on:keydown=on_key

@@ -13,6 +13,7 @@ use super::navigator::Navigator;
 use super::pauser::Pauser;
 use super::playback::Playback;
 use super::resizer::Resizer;
+use super::scroller::Scroller;
 use crate::app::state::mode::Mode;
 use crate::app::state::panels::{Panel, PanelState};
 use crate::app::state::player::PlayerState;
@@ -34,6 +35,7 @@ pub struct NextStep {
     navigator: Navigator,
     resizer: Resizer,
     pauser: Pauser,
+    scroller: Scroller,
     mode: Memo<Mode>,
     /// A click that is waiting for the worker, and the activity at its time.
     deferred: StoredValue<Option<(Action, Activity)>>,
@@ -51,6 +53,7 @@ impl NextStep {
             navigator: expect_context(),
             resizer: expect_context(),
             pauser: expect_context(),
+            scroller: expect_context(),
             mode: expect_context(),
             deferred: StoredValue::new(None),
         }
@@ -108,6 +111,7 @@ impl NextStep {
 
     /// Carries out the action of a button, if it has one.
     pub fn perform(self, action: Option<Action>) {
+        self.scroller.reveal_above_buttons();
         match action {
             Some(Action::Pause | Action::PauseLonger) => self.pauser.pause(),
             Some(Action::ResumeEarly | Action::Resume) => self.pauser.resume(),

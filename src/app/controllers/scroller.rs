@@ -36,13 +36,24 @@ impl Scroller {
         Scroller { place, tracking: StoredValue::new(None) }
     }
 
+    /// Follows changes of the page's height until the current reactive owner is cleaned up. Any new
+    /// input from the reader ends what an earlier one has asked for.
+    pub fn start(self) {
+        for event in ["pointerdown", "keydown"] {
+            browser::listen(&document(), event, move |_| self.release());
+        }
+        if let Some(page) = browser::find("#simulator") {
+            browser::on_resize(&page, move || self.adjust());
+        }
+    }
+
     /// Brings the stage into view, with its controls if they fit.
     pub fn reveal(self) {
         self.track(Anchor::Controls);
     }
 
     /// Brings the stage into view, and keeps its buttons under the pointer. A reader who has scrolled
-    /// past them, for example to the log, stays there.
+    /// past them, for example to the log, stays there. Call this before the layout changes.
     pub fn reveal_above_buttons(self) {
         if let Some(dock) = bounds(".dock").filter(|dock| dock.bottom() > 0.0) {
             // A page scrolls by whole pixels, and the remainders must not add up.
@@ -70,7 +81,7 @@ impl Scroller {
     }
 
     /// Scrolls to the stage as it is now, unless the reader has left it.
-    pub fn adjust(self) {
+    fn adjust(self) {
         let Some(Tracking { anchor, scroll_y }) = self.tracking.get_value() else { return };
         let is_unmoved = scroll_y.is_none() || scroll_y == window().scroll_y().ok();
         self.tracking.set_value(distance(anchor).filter(|_| is_unmoved).map(|distance| {

@@ -26,7 +26,7 @@ use crate::app::components::run_view::{Notices, Views, init_page};
 use crate::app::components::site_frame;
 use crate::app::components::slides::{PresentButton, SlideControls};
 use crate::app::components::stage::Stage;
-use crate::app::context::{use_mode, use_navigator, use_player, use_url};
+use crate::app::context::{use_mode, use_navigator, use_player, use_scroller, use_url};
 use crate::app::state::url::Change;
 
 /// Replaces the content of `root` with the lesson.
@@ -158,12 +158,16 @@ fn control(lesson: Lesson) -> Option<AnyView> {
 /// One button for each protection. The chosen one is marked as right or wrong.
 #[component]
 fn Choice(protections: &'static [Protection], goal: &'static Example) -> impl IntoView {
-    let (url, navigator) = (use_url(), use_navigator());
+    let (url, navigator, scroller) = (use_url(), use_navigator(), use_scroller());
     let button = move |Protection { label, example }: &'static Protection| {
         let is_chosen = move || example.is_run(&url.run());
         let mark = if goal.is_run(example.query().run()) { "right" } else { "wrong" };
+        let choose = move |_| {
+            navigator.open(*example.query());
+            scroller.reveal();
+        };
         view! {
-            <button class="btn" aria-pressed=move || is_chosen().to_string() data-mark=move || is_chosen().then_some(mark) on:click=move |_| navigator.open(*example.query())>
+            <button class="btn" aria-pressed=move || is_chosen().to_string() data-mark=move || is_chosen().then_some(mark) on:click=choose>
                 {*label}
             </button>
         }
@@ -179,7 +183,7 @@ fn StepNavigation(
     is_finished: Signal<bool>,
     is_prominent: Signal<bool>,
 ) -> impl IntoView {
-    let (mode, player) = (use_mode(), use_player());
+    let (mode, player, scroller) = (use_mode(), use_player(), use_scroller());
     let is_finished = move || is_finished.get();
     let is_last = move || lesson.position().next().is_none();
     let go = move |neighbor: fn(LessonPosition) -> Option<LessonPosition>| {
@@ -206,6 +210,7 @@ fn StepNavigation(
         }
     });
     let advance = move |_| {
+        scroller.reveal_above_buttons();
         if is_skip() {
             player.show_whole_run()
         } else if is_finished() {

@@ -2,10 +2,11 @@
 
 use leptos::prelude::*;
 use locksim_model::Duration;
+use locksim_view::diagram::Placement;
 use locksim_view::diagram::map::Defense;
 use locksim_view::text::map::DEFENSE_DEPENDENCIES;
 
-use crate::app::context::{use_mode, use_navigator, use_url};
+use crate::app::context::{use_mode, use_navigator, use_scroller, use_url};
 use crate::app::state::url::Change;
 
 /// A toggle for each defense, and the reasons why some are unavailable or switch others.
@@ -39,7 +40,12 @@ fn DefenseToggle(defense: Defense, baseline: Memo<Duration>) -> impl IntoView {
     let toggled = Memo::new(move |_| defense.toggled(&url.run(), baseline.get()).ok());
     let is_unavailable = move || toggled.read().is_none();
     let is_locked = move || toggled.get().is_some_and(|run| !url.allows(&run));
+    let scroller = use_scroller();
     let toggle = move |_| {
+        // Only the lesson has the map on its stage.
+        if url.place() == Placement::Lesson {
+            scroller.reveal_top();
+        }
         if let Some(run) = toggled.get_untracked() {
             navigator.edit(Change::Step, |params| *params = *run.params());
         }

@@ -18,7 +18,7 @@ use locksim_view::text::map::{
 };
 use strip::{StripSlider, outcome_class};
 
-use crate::app::context::{use_mode, use_run, use_url};
+use crate::app::context::{use_mode, use_run, use_scroller, use_url};
 use crate::app::tasks::slices::run_in_slices;
 
 /// The number of simulation steps to run before the map is first displayed. That is enough for the
@@ -69,10 +69,15 @@ pub fn Map() -> impl IntoView {
 /// One strip of the current run's failure map, with its axis.
 #[component]
 pub fn SingleStrip(site: FaultSite) -> impl IntoView {
-    let url = use_url();
+    let (url, scroller) = (use_url(), use_scroller());
     let map = compute_map(Memo::new(move |_| Some(url.run().setup().with_faults([])))).into();
+    let on_key = move |event: web_sys::KeyboardEvent| {
+        if !matches!(event.key().as_str(), "Tab" | "Shift") {
+            scroller.reveal();
+        }
+    };
     view! {
-        <div class="single-strip"><StripSlider site map selection=locate_run(map) /> <Axis map /></div>
+        <div class="single-strip" on:click=move |_| scroller.reveal() on:keyup=on_key><StripSlider site map selection=locate_run(map) /> <Axis map /></div>
     }
 }
 

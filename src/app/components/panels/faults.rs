@@ -282,15 +282,17 @@ fn SecondsInput(
         ValueKind::Seconds(ranges::FAULT)
             .unit_suffix(Value::Duration(value.get().unwrap_or_default()))
     };
-    let change = move |input: web_sys::HtmlInputElement| {
+    let change = move |event: web_sys::Event| {
+        let input = event_target::<web_sys::HtmlInputElement>(&event);
         let (min, max) = range();
         match ValueKind::Seconds(min..=max).parse_user_input(&input.value()) {
             Ok(value) => value.duration().into_iter().for_each(&enter),
-            Err(error) => editor.errors.set(vec![format!(
-                "{label}: {error} Using {}{}.",
-                untrack(printed),
-                untrack(unit)
-            )]),
+            Err(error) => {
+                // The stage would scroll to a result, but there is only this message.
+                event.stop_propagation();
+                let (value, unit) = (untrack(printed), untrack(unit));
+                editor.errors.set(vec![format!("{label}: {error} Using {value}{unit}.")]);
+            }
         }
         input.set_value(&untrack(printed));
     };
@@ -302,7 +304,7 @@ fn SecondsInput(
             size="3"
             aria-label=label
             prop:value=printed
-            on:change:target=move |event| change(event.target())
+            on:change=change
         />
         {unit}
     }
