@@ -2,6 +2,7 @@
 
 use locksim_model::{Duration, StorageCheckKind, Time};
 use locksim_params::{Params, Query};
+use locksim_view::diagram::palette::Shade;
 use locksim_view::diagram::{
     ColorRole, Diagram, HandleDrag, HandleKind, Lane, Placement, Point, Rect, Scene, SceneOptions,
     ServerLanes, Shape, Text, handles,
@@ -372,6 +373,33 @@ fn majority_row_follows_number_of_keys() {
         [row; 2]
     );
     assert_eq!(texts(&diagram, "thinks it still holds the lock").len(), 1);
+}
+
+#[test]
+fn cells_of_a_client_have_the_outline_that_contrasts_with_the_background() {
+    for (query, name) in [(REDLOCK_CLOCK_JUMP, "majority"), ("storage=fencing", "highest")] {
+        let diagram = draw(query, 1_080.0);
+        let y = row_of(&diagram, name);
+        let styles = diagram.shapes.iter().filter_map(|shape| match shape {
+            Shape::Polygon { corners, style }
+                if corners.len() == 4 && corners[0].y < y && y < corners[2].y =>
+            {
+                Some(style)
+            }
+            _ => None,
+        });
+        let outlines: Vec<_> = styles
+            .filter_map(|style| match style.fill {
+                Some(ColorRole::Client(client, _)) => Some((client, style.stroke)),
+                _ => None,
+            })
+            .collect();
+        assert!(!outlines.is_empty(), "{query}");
+        for (client, stroke) in outlines {
+            let expected = ColorRole::Client(client, Shade::Outline);
+            assert_eq!(stroke.map(|stroke| stroke.color), Some(expected), "{query}");
+        }
+    }
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! Draws the state that decides a run as a row of cells: storage's highest token or version, or the
 //! majority of a multi-server lock.
 
-use locksim_analysis::run::{Interval, StateSpan};
+use locksim_analysis::run::{DecidingState, Interval, StateSpan};
 
 use super::lane_names::row_name;
 use crate::diagram::metrics::text_width;
@@ -34,19 +34,29 @@ pub fn state_row(frame: &Frame, states: &[StateSpan], row: Lane) -> Drawing {
         let StateSpan { span: Interval { from, .. }, state } = cells[0];
         let to = cells[cells.len() - 1].span.to;
         let has_one_owner = cells.iter().all(|cell| cell.state.owner() == state.owner());
-        let color = match state.owner() {
-            _ if !has_one_owner => ColorRole::Hairline,
-            Some(client) => ColorRole::Client(client, Shade::Paused),
-            None => ColorRole::Surface,
+        let (style, text_color) = match (state, state.owner()) {
+            _ if !has_one_owner => (Style::fill(ColorRole::Hairline), ColorRole::Foreground),
+            // A majority is the lock itself, so it looks like the lock of any other service.
+            (DecidingState::Majority(client, _), _) => {
+                (Style::holder(client), ColorRole::Client(client, Shade::Text))
+            }
+            (_, Some(client)) => {
+                let pale = Style::fill(ColorRole::Client(client, Shade::Paused));
+                (
+                    pale.with_stroke(ColorRole::Client(client, Shade::Outline), 1.0),
+                    ColorRole::Foreground,
+                )
+            }
+            (_, None) => (Style::fill(ColorRole::Surface), ColorRole::Foreground),
         };
         let visible = row.between(frame.x(from), frame.visible_x(to) - CELL_GAP);
         if visible.width() > 0.0 {
-            drawing += shape(Layer::Bar, Shape::rect(visible, Style::fill(color)));
+            drawing += shape(Layer::Bar, Shape::rect(visible, style));
         }
         if !is_narrow(&cells[0]) {
             let texts = labels::deciding_state(state, frame.run.setup());
             let area = frame.area(row, Interval { from, to });
-            let state = Label::in_bar(frame, texts, area, ColorRole::Foreground);
+            let state = Label::in_bar(frame, texts, area, text_color);
             drawing += bar_label(Priority::Conflict, state.sized(font_size).regular());
         }
     }
