@@ -119,14 +119,21 @@ fn render_control(parent: &Element, field: Field, query: &ResolvedQuery) -> Opti
     let Some(options) = field.options(query.run()) else {
         let input = append(parent, "input", "")?;
         input.set_attribute("type", "text").ok()?;
-        input.set_attribute("value", &kind.display_text(value)).ok()?;
+        let text = kind.display_text(value);
+        input.set_attribute("value", &text).ok()?;
+        input.set_attribute("size", &text.len().to_string()).ok()?;
         return append(parent, "span", kind.unit_suffix(value)).and(Some(input));
     };
-    let (menu, chosen) = (append(parent, "select", "")?, kind.print(value).to_string());
+    let frame = append(parent, "label", "")?;
+    frame.set_attribute("class", "menu").ok()?;
+    let (sizer, menu) = (append(&frame, "span", "")?, append(&frame, "select", "")?);
     for MenuOption { keyword, label } in options {
         let option = append(&menu, "option", &label)?;
         option.set_attribute("value", keyword).ok()?;
-        option.toggle_attribute_with_force("selected", chosen == keyword).ok()?;
+        if kind.print(value) == keyword {
+            option.set_attribute("selected", "").ok()?;
+            sizer.set_attribute("data-label", &label).ok()?;
+        }
     }
     Some(menu)
 }

@@ -194,6 +194,21 @@ for (const name of (process.env.ENGINES ?? "firefox,webkit").split(",")) {
       assert.match(await page.getCurrentUrl(), /\?service=redis&pause=2\.5$/);
     });
 
+    test("a menu in the sentence is as wide as its selected option", async () => {
+      const width = async (query) => {
+        await open(query);
+        return (await (await find("select[aria-label='Lock service']")).getRect()).width;
+      };
+      const [short, long] = [await width("?service=etcd"), await width("?service=zookeeper")];
+      assert.ok(short < long - 40, `${short} px and ${long} px`);
+    });
+
+    test("a field in the sentence is as wide as its value", async () => {
+      await open("?pause=3661");
+      const field = await find("input[aria-label='Fault duration in seconds']");
+      assert.ok(await page.executeScript((field) => field.scrollWidth <= field.clientWidth, field));
+    });
+
     test("a diagram handle moves by keyboard and by pointer", async () => {
       await open();
       const handle = await find("[aria-label='Duration of the fault']");

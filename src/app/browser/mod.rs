@@ -85,13 +85,15 @@ pub fn set_scroll_restoration(mode: web_sys::ScrollRestoration) {
     let _ = window().history().and_then(|history| history.set_scroll_restoration(mode));
 }
 
-/// Captures the pointer for the event's current target, and focuses that element.
-pub fn capture_pointer(event: &web_sys::PointerEvent) {
+/// Captures the pointer for the event's current target, and focuses that element if `should_focus`.
+pub fn capture_pointer(event: &web_sys::PointerEvent, should_focus: bool) {
     event.prevent_default();
     let target = event.current_target().and_then(|it| it.dyn_into::<web_sys::HtmlElement>().ok());
     if let Some(target) = target {
         let _ = target.set_pointer_capture(event.pointer_id());
-        focus_without_scrolling(&target);
+        if should_focus {
+            focus_without_scrolling(&target);
+        }
     }
 }
 
@@ -99,6 +101,14 @@ pub fn capture_pointer(event: &web_sys::PointerEvent) {
 pub fn select_input_text(input: &web_sys::HtmlInputElement) {
     if input.selection_start() == input.selection_end() {
         input.select();
+    }
+}
+
+/// Opens the `<select>` inside a pressed label, if the browser can. Most only focus it by themselves.
+pub fn open_menu_in(label: &Element) {
+    if let Ok(Some(menu)) = label.query_selector("select") {
+        // web-sys binds this method only for inputs. It fails in a frame from another origin.
+        let _ = menu.unchecked_into::<web_sys::HtmlInputElement>().show_picker();
     }
 }
 
@@ -117,6 +127,11 @@ pub fn is_within(event: &web_sys::Event, selector: &str) -> bool {
 /// Returns the first element that matches a selector.
 pub fn find(selector: &str) -> Option<Element> {
     document().query_selector(selector).ok().flatten()
+}
+
+/// Returns the position in the viewport of the first element that matches a selector.
+pub fn bounds(selector: &str) -> Option<web_sys::DomRect> {
+    Some(find(selector)?.get_bounding_client_rect())
 }
 
 /// Returns the container of the timeline.
@@ -139,10 +154,10 @@ pub fn layout_width(container: &Element) -> Option<f64> {
     Some(width.round()).filter(|&width| width > 0.0)
 }
 
-/// Returns the pointer's distance from the left edge of the timeline, in pixels of its layout.
-pub fn timeline_x(event: &web_sys::MouseEvent) -> f64 {
+/// Converts a horizontal position in the viewport to one in the timeline, in pixels of its layout.
+pub fn timeline_x(client_x: i32) -> f64 {
     timeline_container().map_or(0.0, |container| {
-        let x = f64::from(event.client_x()) - container.get_bounding_client_rect().left();
+        let x = f64::from(client_x) - container.get_bounding_client_rect().left();
         x / diagram_scale(&container)
     })
 }
@@ -397,6 +412,10 @@ pub fn now() -> f64 {
 
 /// Returns whether the user prefers reduced motion.
 pub fn prefers_reduced_motion() -> bool {
-    let media = window().match_media("(prefers-reduced-motion: reduce)").ok().flatten();
-    media.is_some_and(|media| media.matches())
+    matches_media_now("(prefers-reduced-motion: reduce)")
+}
+
+/// Returns whether a media query matches at the moment.
+pub fn matches_media_now(query: &str) -> bool {
+    window().match_media(query).ok().flatten().is_some_and(|media| media.matches())
 }

@@ -9,6 +9,7 @@ use locksim_view::player::Viewing;
 use locksim_view::text::quiz::{answer_label, feedback};
 use locksim_view::text::{Verdict, intro_caption};
 
+use super::announcer::Announcer;
 use super::reason::Reason;
 use crate::app::browser;
 use crate::app::context::{
@@ -45,11 +46,19 @@ pub fn Caption(
         let is_shown = !mode.get().is_in_playback() || is_feedback;
         is_shown.then(note).filter(|note| !note.is_empty())
     };
+    let text = move || caption_text(run, player, timeline);
+    // The reason of a verdict is there to be read, like its steps.
+    let response = Signal::derive(move || {
+        let is_response = mode.get().is_quiz() || takeaway.read().is_some();
+        Some(explanation().filter(|_| is_response).unwrap_or_default())
+    });
     view! {
         <div class="strip" data-tone=move || caption_tone(run, timeline).filter(|_| !is_neutral.get())>
-            <div class="caption-text" aria-live="polite">
-                <p class="cap">{move || caption_text(run, player, timeline)}</p>
+            <div class="caption-text">
+                <p class="cap">{text}</p>
                 <p class="explanation">{explanation}</p>
+                <Announcer text=Signal::derive(move || Some(text())) is_headline=true />
+                <Announcer text=response />
             </div>
             {children()}
         </div>

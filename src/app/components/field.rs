@@ -34,6 +34,17 @@ pub fn Switch(
     }
 }
 
+/// The frame of a `<select>` within a sentence. It gives a finger a larger target, and sizes the menu
+/// by its selected option in browsers without `field-sizing`.
+#[component]
+pub fn Menu<V: IntoView + 'static>(
+    /// The text of the selected option.
+    selected: Signal<Option<String>>,
+    children: TypedChildren<V>,
+) -> impl IntoView {
+    view! { <label class="menu" on:click=|event| browser::open_menu_in(&event_target(&event))><span data-label=selected></span>{children.into_inner()()}</label> }
+}
+
 /// The value that a field shows for a setting. That of `pause` counts up during a live pause.
 #[derive(Clone, Copy)]
 pub struct ShownValue {
@@ -118,6 +129,7 @@ pub fn NumberField(
                 url.apply_choice(params, UserChoice::Value(key, value));
             });
         }
+        url.set_has_draft(true);
         own_params.set_value(Some(url.query().params));
     };
     let confirm = move |event: Event| {
@@ -138,6 +150,8 @@ pub fn NumberField(
         let next = match (event.key().as_str(), value().duration().filter(|_| is_seconds)) {
             ("ArrowUp", Some(duration)) => duration + ARROW_STEP,
             ("ArrowDown", Some(duration)) => duration.saturating_sub(ARROW_STEP),
+            // A text that ends as it began causes no `change` event.
+            ("Enter", _) => return url.set_has_draft(false),
             _ => return,
         };
         event.prevent_default();
@@ -166,11 +180,12 @@ pub fn NumberField(
             inputmode=move || if has_keyword && label.is_none() || is_seconds && unit().is_empty() { "text" } else { "decimal" }
             disabled=move || mode.get().is_asking()
             autocomplete="off"
-            size="1"
+            size=move || text().len().to_string()
             maxlength="40"
             value=untrack(text)
             on:input:target=move |event| on_input(event.target().value())
             on:change=confirm
+            on:blur=move |event| confirm(event.into())
             on:click:target=move |event| browser::select_input_text(&event.target())
             on:focus=on_focus
             on:keydown=on_key

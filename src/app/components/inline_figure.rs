@@ -4,6 +4,7 @@ use leptos::prelude::*;
 use locksim_params::ResolvedQuery;
 use locksim_view::diagram::{Placement, Story};
 
+use crate::app::components::announcer::Announcer;
 use crate::app::components::caption::{PlayButton, caption_text, caption_tone};
 use crate::app::components::timeline::Timeline;
 use crate::app::context;
@@ -35,13 +36,14 @@ pub fn InlineFigure(
         }
     });
     let href = move || ["./?", &url.query().print()].concat();
-
+    let text = move || caption_text(run, player, timeline);
     view! {
         <p class="run-summary">{move || run.sentence()} " " <a href=href>"Open in the simulator"</a></p>
         <Timeline />
         <div class="strip" data-tone=move || caption_tone(run, timeline)>
             <PlayButton />
-            <p class="cap" aria-live="polite">{move || caption_text(run, player, timeline)}</p>
+            <p class="cap">{text}</p>
+            <Announcer text=Signal::derive(move || Some(text())) is_headline=true />
         </div>
     }
 }

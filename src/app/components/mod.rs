@@ -1,10 +1,12 @@
 //! The components that display a run, on any page.
 
+pub mod announcer;
 pub mod caption;
 pub mod cards;
 pub mod cards_slot;
 pub mod copy_button;
 pub mod field;
+pub mod gesture;
 pub mod inline_figure;
 pub mod log;
 pub mod map;

@@ -20,7 +20,7 @@ pub fn Reason(verdict: Memo<Option<Verdict>>) -> impl IntoView {
         let notes = (!notes.is_empty()).then(|| view! { <p>{notes.join(" ")}</p> });
         Some(view! { <ol>{steps.collect_view()}</ol>{notes} })
     };
-    view! { <div class="reason" aria-live="polite">{content}</div> }
+    view! { <div class="reason">{content}</div> }
 }
 
 /// One step. Pointing at it highlights its marker, and pressing it moves the playhead there.

@@ -5,6 +5,7 @@ use locksim_view::diagram::Placement;
 use locksim_view::text::library::validation_error;
 
 use super::cards_slot::CardsSlot;
+use super::gesture::guard_native_sliders;
 use super::shortcuts;
 use super::steady_height::SteadyHeight;
 use super::timeline::Timeline;
@@ -16,8 +17,11 @@ use crate::app::{browser, context};
 pub fn init_page(query_string: &str, placement: Placement) {
     context::provide(query_string, placement);
     use_navigator().start();
-    // These buttons mean something else after each press.
-    Effect::new(|| browser::ignore_double_clicks(".next-btn, .alternative, .forward"));
+    Effect::new(|| {
+        // These buttons mean something else after each press.
+        browser::ignore_double_clicks(".next-btn, .alternative, .forward");
+        guard_native_sliders();
+    });
 
     let mode = use_mode();
     Effect::new(move || {
@@ -55,8 +59,11 @@ pub fn Notices() -> impl IntoView {
 #[component]
 fn LibraryValidationWarning() -> impl IntoView {
     let (url, mode) = (use_url(), use_mode());
-    let rule =
-        Memo::new(move |_| validation_error(&url.run()).filter(|_| !mode.get().is_client_view()));
+    let rule = Memo::new(move |previous: Option<&Option<String>>| match previous {
+        // The beginning of a number is no reason for an alert.
+        Some(previous) if url.has_draft() => previous.clone(),
+        Some(_) | None => validation_error(&url.run()).filter(|_| !mode.get().is_client_view()),
+    });
     move || {
         rule.get().map(|rule| view! { <p class="notice" role="alert">{rule} " The simulation uses your values anyway."</p> })
     }

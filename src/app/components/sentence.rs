@@ -13,7 +13,7 @@ use locksim_view::text::{
     duration_suffix, fencing_note, granted_lease_suffix, short_scenario_suffix,
 };
 
-use super::field::{NumberField, ShownValue, Switch, set_key};
+use super::field::{Menu, NumberField, ShownValue, Switch, set_key};
 use crate::app::context::{use_mode, use_navigator, use_run, use_url};
 use crate::app::state::url::Change;
 
@@ -167,15 +167,18 @@ fn InlineSelect(field: Field) -> impl IntoView {
         }
     };
     let options = move || field.options(&url.run()).unwrap_or_default().into_iter();
+    let selected = Signal::derive(move || {
+        options().find(|option| chosen() == option.keyword).map(|option| option.label.to_string())
+    });
     if !url.offers(key.name) {
-        let name =
-            move || options().find(|option| chosen() == option.keyword).map(|option| option.label);
-        return Either::Left(view! { <b>{name}</b> });
+        return Either::Left(view! { <b>{selected}</b> });
     }
     Either::Right(view! {
-        <select disabled=move || mode.get().is_asking() data-id=label aria-label=label prop:value=chosen on:change:target=move |event| choose(event.target().value())>
-            {move || options().map(option).collect_view()}
-        </select>
+        <Menu selected>
+            <select disabled=move || mode.get().is_asking() data-id=label aria-label=label prop:value=chosen on:change:target=move |event| choose(event.target().value())>
+                {move || options().map(option).collect_view()}
+            </select>
+        </Menu>
     })
 }
 
@@ -185,7 +188,7 @@ fn InlineSelect(field: Field) -> impl IntoView {
 fn DurationInput(field: Field) -> impl IntoView {
     let (url, key, label) = (use_url(), field.key(), field.label());
     if url.offers(key.name) {
-        return Either::Left(view! { <NumberField key label /> });
+        return Either::Left(view! { <label class="number"><NumberField key label /></label> });
     }
     let shown = ShownValue::of(key);
     Either::Right(

@@ -8,6 +8,37 @@ use super::steady_height::SteadyHeight;
 use crate::app::browser;
 use crate::app::context::{use_scroller, use_timeline};
 
+/// Returns the class of a dock, which follows its position. Its place ends where `#stage-end` begins.
+pub fn use_dock_class() -> RwSignal<&'static str> {
+    let class = RwSignal::new("dock");
+    let update = move || {
+        if let Some(measured) = measure_dock().filter(|&measured| measured != class.get_untracked())
+        {
+            class.set(measured);
+        }
+    };
+    if cfg!(not(feature = "ssr"))
+        && let Some(page) = browser::find("#simulator")
+    {
+        browser::on_resize(&page, update);
+        for event in ["scroll", "resize"] {
+            browser::listen(&window(), event, move |_| update());
+        }
+    }
+    class
+}
+
+fn measure_dock() -> Option<&'static str> {
+    let (dock, content) = (browser::bounds(".dock")?, browser::bounds(".dock > *")?);
+    // The dock has room for a longer caption above its content, and that room covers nothing.
+    let room = content.top() - dock.top();
+    Some(match browser::bounds("#stage-end")?.top() - dock.bottom() {
+        ..1.0 => "dock in-place",
+        lift if lift < room + 1.0 => "dock",
+        _ => "dock covering",
+    })
+}
+
 /// The stage. A `change` event that reaches it from its controls brings all of it into view. Buttons
 /// ask the scroller themselves.
 #[component]
@@ -18,7 +49,12 @@ pub fn Stage(
     children: Children,
 ) -> impl IntoView {
     let (scroller, timeline) = (use_scroller(), use_timeline());
-    Effect::new(move || scroller.start());
+    Effect::new(move || {
+        scroller.release_on_input();
+        if let Some(page) = browser::find("#simulator") {
+            browser::on_resize(&page, move || scroller.adjust());
+        }
+    });
     let on_change = move |event: Event| {
         let control = event_target::<Element>(&event);
         // A field also changes when the reader leaves it for a control that must then stay in place.
@@ -31,13 +67,12 @@ pub fn Stage(
             }
         });
     };
-    let is_in_place = browser::is_visible("stage-end");
     view! {
         <div class="run" style=move || timeline.height_style()>
             <div class="stage-controls" on:change=on_change><SteadyHeight>{controls}</SteadyHeight></div>
             <div class="stage">
                 {figure}
-                <div class=move || if is_in_place.get() { "dock in-place" } else { "dock" }>{children()}</div>
+                <div class=use_dock_class()>{children()}</div>
             </div>
             <div id="stage-end"></div>
         </div>

@@ -4,7 +4,7 @@
 use leptos::prelude::*;
 use locksim_view::diagram::Placement;
 
-use crate::app::browser;
+use crate::app::browser::{self, bounds};
 
 /// What stays where the reader has it, as far as the stage still fits the window.
 #[derive(Clone, Copy)]
@@ -36,14 +36,11 @@ impl Scroller {
         Scroller { place, tracking: StoredValue::new(None) }
     }
 
-    /// Follows changes of the page's height until the current reactive owner is cleaned up. Any new
-    /// input from the reader ends what an earlier one has asked for.
-    pub fn start(self) {
+    /// Stops following the stage at each press or keystroke, until the current reactive owner is
+    /// cleaned up.
+    pub fn release_on_input(self) {
         for event in ["pointerdown", "keydown"] {
             browser::listen(&document(), event, move |_| self.release());
-        }
-        if let Some(page) = browser::find("#simulator") {
-            browser::on_resize(&page, move || self.adjust());
         }
     }
 
@@ -81,7 +78,7 @@ impl Scroller {
     }
 
     /// Scrolls to the stage as it is now, unless the reader has left it.
-    fn adjust(self) {
+    pub fn adjust(self) {
         let Some(Tracking { anchor, scroll_y }) = self.tracking.get_value() else { return };
         let is_unmoved = scroll_y.is_none() || scroll_y == window().scroll_y().ok();
         self.tracking.set_value(distance(anchor).filter(|_| is_unmoved).map(|distance| {
@@ -103,8 +100,4 @@ fn distance(anchor: Anchor) -> Option<f64> {
         Anchor::Top => overflow.max(0.0).min(controls.top()),
     };
     Some(distance.round())
-}
-
-fn bounds(selector: &str) -> Option<web_sys::DomRect> {
-    Some(browser::find(selector)?.get_bounding_client_rect())
 }

@@ -11,6 +11,9 @@ use crate::app::state::mode::Mode;
 use crate::app::state::panels::{Panel, PanelState};
 use crate::app::state::url::{Change, UrlState};
 
+/// The media query for the windows in which the first page has its tools beside the run.
+pub const TOOLS_BESIDE_RUN: &str = "(width >= 1000px)";
+
 /// A tool that stays on until the user switches it off.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Tool {
@@ -124,7 +127,17 @@ impl Tools {
             if let Some(side) = browser::find(".side").filter(|_| has_panel) {
                 side.scroll_into_view();
             }
+            if tool == Tool::Panel(Panel::Compare) {
+                self.reveal_comparison();
+            }
         });
+    }
+
+    /// Brings both runs into view, unless their panel is below them, where that would scroll it away.
+    pub fn reveal_comparison(self) {
+        if browser::matches_media_now(TOOLS_BESIDE_RUN) {
+            self.scroller.reveal();
+        }
     }
 
     /// Switches a tool off, and returns the focus to where it was switched on.

@@ -146,7 +146,7 @@ fn Task(
                 <button class="btn next-btn" class:primary=move || grader.is_solved() hidden=!has_next on:click=next>"Next exercise"</button>
             </ResultStrip>
         </Stage>
-        <p class="grade-reason" aria-live="polite">{move || Some(grader.grade.get()?.reason)}</p>
+        <p class="grade-reason">{move || Some(grader.grade.get()?.reason)}</p>
         {move || grader.grade.get()?.bounds.map(|bounds| view! { <p class="small"><b>"Search bounds: "</b>{bounds}</p> })}
         <Help number exercise grader />
     }

@@ -6,6 +6,7 @@ use leptos::prelude::*;
 use locksim_params::ResolvedQuery;
 use locksim_view::course::{Exercise, Grade, Grading};
 
+use crate::app::components::announcer::Announcer;
 use crate::app::components::caption::{CaptionSpace, CaptionText, PlayButton};
 use crate::app::context::use_timeline;
 use crate::app::state::run::RunState;
@@ -122,11 +123,16 @@ pub fn ResultStrip(
         Some(playhead) => CaptionText::headline(playhead.caption.clone()),
         None => at_rest.get(),
     });
+    let spoken = Signal::derive(move || {
+        let CaptionText { headline, note } = text.get();
+        grader.grade.read().is_some().then(|| format!("{headline} {note}"))
+    });
     view! {
         <div class="strip">
-            <div class="caption-text" aria-live="polite">
+            <div class="caption-text">
                 <p class="cap">{move || text.get().headline}</p>
                 <p class="explanation">{move || text.get().note}</p>
+                <Announcer text=spoken is_headline=true />
                 <Show when=move || grader.grade.read().is_none() && grader.needs_search.get()>
                     <progress max="1" prop:value=grader.progress aria-label="Search progress"></progress>
                 </Show>

@@ -25,7 +25,7 @@ use crate::app::components::panel_frame::MapPanel;
 use crate::app::components::run_view::{Notices, Views, init_page};
 use crate::app::components::site_frame;
 use crate::app::components::slides::{PresentButton, SlideControls};
-use crate::app::components::stage::Stage;
+use crate::app::components::stage::{Stage, use_dock_class};
 use crate::app::context::{use_mode, use_navigator, use_player, use_scroller, use_url};
 use crate::app::state::url::Change;
 
@@ -85,7 +85,8 @@ pub fn LessonPage(query: String) -> impl IntoView {
             <p class="premise" aria-live="polite">{move || lesson.position().step().premise}</p>
             <Show when=is_summary fallback=stage>
                 <Summary />
-                <div class="dock"><div class="strip">{navigation()}</div></div>
+                <div class=use_dock_class()><div class="strip">{navigation()}</div></div>
+                <div id="stage-end"></div>
             </Show>
         </div>
         <StepLinks lesson />

@@ -25,6 +25,7 @@ use crate::app::components::toolbar::ToolsMenu;
 use crate::app::context::{
     use_mode, use_navigator, use_panels, use_playback, use_run, use_timeline, use_url,
 };
+use crate::app::controllers::tools::TOOLS_BESIDE_RUN;
 use crate::app::state::url::Change;
 use crate::app::tasks::requests::FollowUpRequest;
 use crate::app::tasks::worker::Response;
@@ -118,7 +119,7 @@ pub fn Simulator(
 /// Keeps the toolbar where it is seen, so that the tab order follows the layout. Rendering it in two
 /// places instead would add to the download.
 fn place_toolbar() {
-    let (is_wide, panels) = (browser::matches_media("(width >= 1000px)"), use_panels());
+    let (is_wide, panels) = (browser::matches_media(TOOLS_BESIDE_RUN), use_panels());
     Effect::new(move |_: Option<Option<()>>| {
         let (misplaced, successor) = if is_wide.get() {
             (".side > .toolbar", ".main-column")

@@ -49,6 +49,8 @@ pub struct UrlState {
     player: PlayerState,
     /// The URL parameter that the user is currently adjusting, if any.
     adjusting: StoredValue<Option<&'static str>>,
+    /// Whether the last edit is a keystroke in a field whose value the user has yet to confirm.
+    has_draft: RwSignal<bool>,
     previous_params: StoredValue<Option<Params>>,
     /// Keeps a compared run in sync with edits of the main run.
     chain: StoredValue<EditSequence>,
@@ -72,6 +74,7 @@ impl UrlState {
             history: RwSignal::default(),
             player,
             adjusting: StoredValue::new(None),
+            has_draft: RwSignal::new(false),
             previous_params: StoredValue::new(None),
             chain: StoredValue::default(),
             picker: StoredValue::default(),
@@ -282,6 +285,7 @@ impl UrlState {
         };
         let is_new_entry = adjusting.is_none() || adjusting != self.adjusting.get_value();
         self.adjusting.set_value(adjusting);
+        self.has_draft.set(false);
         if is_new_entry && query.params != before.params {
             self.previous_params.set_value(Some(before.params));
         }
@@ -339,6 +343,18 @@ impl UrlState {
     /// Makes the next adjustment start a new history entry.
     pub fn end_adjustment(self) {
         self.adjusting.set_value(None);
+        self.has_draft.set(false);
+    }
+
+    /// Says whether the run is that of an unfinished value. Any other edit, and the end of the
+    /// adjustment, also finish it.
+    pub fn set_has_draft(self, has_draft: bool) {
+        self.has_draft.set(has_draft);
+    }
+
+    /// Returns whether the run is that of a value that the user is still typing.
+    pub fn has_draft(self) -> bool {
+        self.has_draft.get()
     }
 
     /// Reads the history position from the browser. If `is_new_entry` is true, also clears the redo

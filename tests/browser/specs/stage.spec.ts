@@ -150,3 +150,111 @@ test("on a monitor, the enlarged diagram's handle follows the pointer", async ({
   const { x, width } = (await handle.boundingBox())!;
   expect(Math.abs(x + width / 2 - 1000)).toBeLessThan(width / 2);
 });
+
+for (const size of [
+  { width: 641, height: 950 },
+  { width: 768, height: 950 },
+  { width: 820, height: 1106 },
+  { width: 900, height: 1106 },
+])
+  test(`at ${size.width} px, the dock has one row, and the main button stays in a live pause`, async ({ page }) => {
+    await page.setViewportSize(size);
+    await open(page);
+    const box = (await main(page).boundingBox())!;
+    expect((await page.locator("[data-id=play]").boundingBox())!.y).toBe(box.y);
+    expect((await caption(page).boundingBox())!.y).toBeGreaterThanOrEqual(box.y);
+    await expect(page.getByRole("button", { name: "Protect B’s write" })).toBeVisible();
+    await main(page).click();
+    await expect(caption(page)).toContainText("The lease expires", { timeout: 15_000 });
+    expect(await main(page).boundingBox()).toEqual(box);
+    expect(await page.evaluate(() => scrollY)).toBe(0);
+  });
+
+test("the dock has an edge only while it covers the figure", async ({ page }) => {
+  await page.setViewportSize(smallPhone);
+  await open(page);
+  const strip = page.locator(".dock .strip");
+  await expect(strip).not.toHaveCSS("box-shadow", "none");
+  await page.mouse.wheel(0, 200);
+  await expect(strip).toHaveCSS("box-shadow", "none");
+  await page.mouse.wheel(0, -200);
+  await expect(strip).not.toHaveCSS("box-shadow", "none");
+  await page.setViewportSize(monitor);
+  await expect(strip).toHaveCSS("box-shadow", "none");
+  await page.setViewportSize(smallPhone);
+  await page.goto("learn.html?step=summary");
+  await expect(strip).not.toHaveCSS("box-shadow", "none");
+});
+
+test("on a laptop, Compare shows the results of both runs", async ({ page }) => {
+  await open(page);
+  await useTool(page, "Compare");
+  await expect(caption(page)).toHaveText("The runs end differently.");
+  await expectStageToFit(page);
+  await expectToFit(page.getByRole("button", { name: "Swap runs" }));
+});
+
+test("on a phone, the log does not show through the scrubber of the cards", async ({ page }) => {
+  await page.setViewportSize(phone);
+  await open(page, "t=3");
+  await page.getByRole("button", { name: "State", exact: true }).click();
+  const pictures = [];
+  for (const top of [800, 811]) {
+    await page.evaluate((top) => scrollTo(0, top), top);
+    pictures.push(await page.screenshot({ clip: (await page.locator(".scrubber").boundingBox())! }));
+  }
+  expect(pictures[0].equals(pictures[1])).toBe(true);
+});
+
+test("on a phone, the scrubber of the cards covers no caption", async ({ page }) => {
+  await page.setViewportSize(smallPhone);
+  await open(page, "quiz=stored");
+  await page.getByRole("button", { name: "Both" }).click();
+  await expect(page.locator(".cards")).toBeVisible();
+  await page.locator("[data-id=play]").click();
+  await expectStageToFit(page);
+  const [scrubber, text] = [await page.locator(".scrubber").boundingBox(), await caption(page).boundingBox()];
+  expect(scrubber!.y + scrubber!.height).toBeLessThanOrEqual(text!.y + 0.5);
+});
+
+test("the diagram grows with the browser's default font size, as far as its layout still fits", async ({ page }) => {
+  const devtools = await page.context().newCDPSession(page);
+  await devtools.send("Page.setFontSizes", { fontSizes: { standard: 24 } });
+  for (const [size, url, fontSize] of [
+    [laptop, "./", 24],
+    [laptop, "v1/", 24],
+    [phone, "./", 19],
+  ] as const) {
+    await page.setViewportSize(size);
+    await page.goto(url);
+    await expect(diagram(page)).toBeVisible();
+    await expect(page.locator(".diagram")).toHaveCSS("font-size", `${fontSize}px`);
+    expect(await scrollsHorizontally(page)).toBe(false);
+  }
+});
+
+test("with forced colors, only the selected tab is underlined", async ({ page }) => {
+  await page.emulateMedia({ forcedColors: "active" });
+  await open(page);
+  const background = await page.locator("body").evaluate((body) => getComputedStyle(body).backgroundColor);
+  const tabs = page.locator(".experiments:visible a");
+  await expect(tabs.first()).not.toHaveCSS("border-bottom-color", background);
+  for (const tab of (await tabs.all()).slice(1)) await expect(tab).toHaveCSS("border-bottom-color", background);
+});
+
+test("a handle ignores the other mouse button", async ({ page }) => {
+  await open(page);
+  await page.getByRole("slider", { name: "Duration of the fault" }).hover();
+  await page.mouse.down({ button: "right" });
+  await page.mouse.move(600, 300, { steps: 3 });
+  await expect(page.getByLabel("Fault duration in seconds")).toHaveValue("8");
+});
+
+test("an invalid number leaves no history entry of its valid beginning", async ({ page }) => {
+  await open(page);
+  await page.getByLabel("Lease duration in seconds").click();
+  await page.keyboard.type("12x\n");
+  await expect(page.locator(".field-error")).toBeVisible();
+  await page.goBack();
+  await expect(page).toHaveURL(/\/$/);
+});

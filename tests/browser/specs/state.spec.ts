@@ -142,7 +142,8 @@ test("a screen reader can read the cards, but hears only the caption", async ({ 
   await expect(region.getByRole("heading")).toHaveText(["Lock service", "Client A", "Client B", "Storage"]);
   const live = ":is([aria-live], [role=status], [role=alert])";
   await expect(page.locator(`${live} .cards, .cards ${live}`)).toHaveCount(0);
-  await expect(page.locator(live).filter({ has: page.locator(".cap") })).toContainText("Client B");
+  await page.locator("[data-id=play]").press("ArrowRight");
+  await expect(page.locator(live).filter({ hasText: /\S/ })).toHaveText([(await caption(page).textContent())!]);
 });
 
 for (const theme of ["light", "dark"])

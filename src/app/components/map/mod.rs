@@ -18,6 +18,7 @@ use locksim_view::text::map::{
 };
 use strip::{StripSlider, outcome_class};
 
+use super::announcer::Announcer;
 use crate::app::context::{use_mode, use_run, use_scroller, use_url};
 use crate::app::tasks::slices::run_in_slices;
 
@@ -58,7 +59,8 @@ pub fn Map() -> impl IntoView {
                 <p class="map-caption">{move || base.get().as_ref().map(delay_caption)}</p>
                 <StripSlider site=FaultSite::DelayedWrite map selection />
                 <Axis map />
-                <p class="map-headline" role="status">{summary}</p>
+                <p class="map-headline">{summary}</p>
+                <Announcer text=Signal::derive(move || map.get().map(|map| headline(&map))) />
                 <p class="map-note">{move || selection.get()?.note()}</p>
             </div>
             {move || base.get().map(|base| view! { <StorageCode base /> })}

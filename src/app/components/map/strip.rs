@@ -10,39 +10,12 @@ use locksim_view::text::map::{describe_point, describe_strip, site_name};
 use web_sys::{KeyboardEvent, PointerEvent};
 
 use crate::app::browser;
+use crate::app::components::gesture::Gesture;
 use crate::app::context::{use_navigator, use_playback, use_scroller, use_url};
 use crate::app::state::url::Change;
 
-/// How far a pointer may move between press and release for that to be a click, in pixels.
-const CLICK_TOLERANCE: i32 = 4;
-
-/// What a pointer is doing on a strip. Positions are in pixels from the left of the viewport.
-#[derive(Clone, Copy)]
-enum Gesture {
-    Idle,
-    Pressed { x: i32 },
-    Dragging,
-    Released { x: i32 },
-}
-
-impl Gesture {
-    /// Returns whether a move to `x` starts or continues a drag.
-    fn is_drag_at(self, x: i32) -> bool {
-        match self {
-            Gesture::Pressed { x: start } => (x - start).abs() > CLICK_TOLERANCE,
-            Gesture::Dragging => true,
-            Gesture::Idle | Gesture::Released { .. } => false,
-        }
-    }
-
-    /// Returns the state after a release at `x`. Only a press without a drag awaits its click.
-    fn released(self, x: i32) -> Gesture {
-        match self {
-            Gesture::Pressed { .. } => Gesture::Released { x },
-            Gesture::Idle | Gesture::Dragging | Gesture::Released { .. } => Gesture::Idle,
-        }
-    }
-}
+/// How far a mouse must move to drag instead of click, in pixels.
+const DRAG_THRESHOLD: i32 = 5;
 
 /// Returns the CSS class that gives an outcome its color.
 pub fn outcome_class(outcome: DataOutcome) -> &'static str {
@@ -91,34 +64,29 @@ pub fn StripSlider(
         };
         select(&|it| it.stop_at((f64::from(x) - bounds.left()) / bounds.width()))
     };
-    let gesture = StoredValue::new(Gesture::Idle);
-    // A press selects nothing yet, because a finger may be about to scroll the page.
+    let (gesture, tapped_x) = (Gesture::new(DRAG_THRESHOLD), StoredValue::new(None));
     let on_down = move |event: PointerEvent| {
-        if event.button() == 0 {
-            browser::capture_pointer(&event);
-            url.end_adjustment();
-            gesture.set_value(Gesture::Pressed { x: event.client_x() });
-        }
+        gesture.press(&event);
+        url.end_adjustment();
     };
     let on_move = move |event: PointerEvent| {
-        if gesture.get_value().is_drag_at(event.client_x()) {
-            gesture.set_value(Gesture::Dragging);
+        gesture.start_drag(&event);
+        if gesture.is_drag(&event) {
             select_at(event.client_x());
         }
     };
-    let on_up = move |event: PointerEvent| {
-        gesture.set_value(gesture.get_value().released(event.client_x()));
-    };
+    let on_up =
+        move |event: PointerEvent| tapped_x.set_value(gesture.end().then(|| event.client_x()));
     // A tap's click can arrive frames after its release, and goes to whatever is under the finger
     // by then. So the page must not scroll before the click.
     let on_click = move |_| {
-        if let Gesture::Released { x } = gesture.get_value()
+        if let Some(x) = tapped_x.get_value()
             && select_at(x)
             && url.place() != Placement::Lesson
         {
             play(Story::first_fault_ms);
         }
-        gesture.set_value(Gesture::Idle);
+        tapped_x.set_value(None);
     };
     let on_key = move |event: KeyboardEvent| {
         let key = event.key();
@@ -158,7 +126,7 @@ pub fn StripSlider(
             on:pointerdown=on_down
             on:pointermove=on_move
             on:pointerup=on_up
-            on:pointercancel=move |_| gesture.set_value(Gesture::Idle)
+            on:pointercancel=move |_| _ = gesture.end()
             on:click=on_click
             on:keydown=on_key
         >

@@ -11,17 +11,18 @@ use locksim_view::text::comparison::{
 };
 use locksim_view::text::{service_name, unsupported_reason};
 
-use crate::app::context::{use_navigator, use_run, use_timeline, use_url};
+use crate::app::context::{use_navigator, use_run, use_timeline, use_tools, use_url};
 use crate::app::state::url::Change;
 
 /// The comparison panel, which lets the user choose a second run.
 #[component]
 pub fn Compare() -> impl IntoView {
     let (url, run) = (use_url(), use_run());
-    let (timeline, navigator) = (use_timeline(), use_navigator());
+    let (timeline, navigator, tools) = (use_timeline(), use_navigator(), use_tools());
     let select = move |target: ComparisonTarget| {
         let before = url.previous_params();
         navigator.navigate(Change::Step, target.apply(&url.query_untracked(), before));
+        tools.reveal_comparison();
     };
     let divergence = Memo::new(move |_| divergence_of(&run.scene()));
     Effect::new(move || timeline.set_divergence(divergence.get().and_then(|(at, _)| at)));

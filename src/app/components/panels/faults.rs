@@ -18,6 +18,7 @@ use overlay::Overlay;
 use search::Search;
 
 use crate::app::browser;
+use crate::app::components::field::Menu;
 use crate::app::context::{use_navigator, use_panels, use_player, use_run, use_url};
 use crate::app::controllers::navigator::Navigator;
 use crate::app::state::panels::Panel;
@@ -241,24 +242,20 @@ fn IndexSelect(
     label: &'static str,
     labels: Signal<Vec<String>>,
     chosen: Signal<usize>,
-    choose: impl Fn(usize) + 'static,
+    choose: impl Fn(usize) + Send + 'static,
 ) -> impl IntoView {
     let option = move |(index, text): (usize, String)| {
         view! { <option value=index.to_string() selected=move || chosen.get() == index>{text}</option> }
     };
     let options = Memo::new(move |_| labels.get());
+    let selected = Signal::derive(move || options.read().get(chosen.get()).cloned());
+    let on_change = move |event| event_target_value(&event).parse().into_iter().for_each(&choose);
     view! {
-        <select
-            aria-label=label
-            prop:value=move || chosen.get().to_string()
-            on:change:target=move |event| {
-                if let Ok(index) = event.target().value().parse() {
-                    choose(index);
-                }
-            }
-        >
-            {move || options.get().into_iter().enumerate().map(option).collect_view()}
-        </select>
+        <Menu selected>
+            <select aria-label=label prop:value=move || chosen.get().to_string() on:change=on_change>
+                {move || options.get().into_iter().enumerate().map(option).collect_view()}
+            </select>
+        </Menu>
     }
 }
 
@@ -297,16 +294,19 @@ fn SecondsInput(
         input.set_value(&untrack(printed));
     };
     view! {
-        <input
-            type="text"
-            inputmode="decimal"
-            autocomplete="off"
-            size="3"
-            aria-label=label
-            prop:value=printed
-            on:change=change
-        />
-        {unit}
+        <label class="number">
+            <input
+                type="text"
+                inputmode="decimal"
+                autocomplete="off"
+                size=move || printed().len().max(1).to_string()
+                aria-label=label
+                prop:value=printed
+                on:change=change
+                on:click:target=move |event| browser::select_input_text(&event.target())
+            />
+            {unit}
+        </label>
     }
 }
 

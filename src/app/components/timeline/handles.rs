@@ -3,8 +3,9 @@
 use leptos::prelude::*;
 use locksim_view::diagram::{HandleKind, HandlePosition, Lane, value_after_key_press};
 
-use super::over_lane;
+use super::grip_style;
 use crate::app::browser;
+use crate::app::components::gesture::Gesture;
 use crate::app::context::{use_drag, use_resizer, use_timeline, use_url};
 use crate::app::controllers::resizer::{duration_of, slider_range};
 
@@ -24,35 +25,41 @@ pub fn Handle(kind: HandleKind) -> impl IntoView {
     };
     let style = move || {
         let HandlePosition { x, top, height, .. } = position()?;
-        Some(over_lane(x, Lane { top: top - 6.0, height: height + 12.0 }))
+        Some(grip_style(x, Lane { top, height }))
     };
     // The pointer's x position in the diagram, and its offset from the handle when it was grabbed.
     let (pointer, offset) = (StoredValue::new(0.0), StoredValue::new(0.0));
-    let track_pointer =
-        move |event: &web_sys::PointerEvent| pointer.set_value(browser::timeline_x(event));
+    let gesture = Gesture::new(0);
     let handle_x = move || Some(pointer.try_get_value()? - offset.try_get_value()?);
     let is_dragged = move || drag.handle_untracked().is_some_and(|it| it.handle.kind == kind);
-    let on_down = move |event: web_sys::PointerEvent| {
-        if let Some(grabbed) = position() {
-            browser::capture_pointer(&event);
-            track_pointer(&event);
+    let grab_if_dragged = move |event: &web_sys::PointerEvent| {
+        if let Some((pressed_x, grabbed)) = gesture.start_drag(event).zip(position()) {
+            pointer.set_value(browser::timeline_x(pressed_x));
             drag.hold_with_pointer();
             resizer.grab(grabbed);
             // Grabbing a handle at the edge zooms out, which moves the handle.
             offset.set_value(pointer.get_value() - position().unwrap_or(grabbed).x);
         }
     };
+    let on_down = move |event: web_sys::PointerEvent| {
+        gesture.press(&event);
+        grab_if_dragged(&event);
+    };
     let on_move = move |event: web_sys::PointerEvent| {
-        if event.buttons() != 0 && is_dragged() {
+        grab_if_dragged(&event);
+        if gesture.is_drag(&event) && is_dragged() {
             let is_extending = handle_x().and_then(|x| resizer.extended_drag(x)).is_some();
-            track_pointer(&event);
+            pointer.set_value(browser::timeline_x(event.client_x()));
             resizer.drag_to(pointer.get_value() - offset.get_value());
             if !is_extending {
                 resizer.auto_extend(handle_x);
             }
         }
     };
-    let on_up = move |_: web_sys::PointerEvent| drag.release();
+    let on_up = move |_: web_sys::PointerEvent| {
+        gesture.end();
+        drag.release();
+    };
     let on_blur = move |_: web_sys::FocusEvent| {
         if is_dragged() {
             drag.release();

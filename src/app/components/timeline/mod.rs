@@ -70,9 +70,9 @@ pub fn scaled(pixels: f64) -> String {
     format!("calc({}em / 16)", pixels as i32)
 }
 
-/// Returns the CSS that puts an element over a lane, at `x`.
-pub fn over_lane(x: f64, Lane { top, height }: Lane) -> String {
-    format!("left: {}; top: {}; height: {}", scaled(x), scaled(top), scaled(height))
+/// Returns the CSS that puts a handle's grip on a lane, at `x`. The style sheet adds the hit area.
+pub fn grip_style(x: f64, lane: Lane) -> String {
+    format!("--x: {}; --y: {}; --grip: {}", scaled(x), scaled(lane.middle()), scaled(lane.height))
 }
 
 /// Renders the timeline as SVG at several widths. CSS displays the version that fits the screen.

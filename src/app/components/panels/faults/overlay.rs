@@ -13,7 +13,8 @@ use locksim_view::text::format_duration;
 
 use super::Editor;
 use crate::app::browser;
-use crate::app::components::timeline::{over_lane, scaled};
+use crate::app::components::gesture::Gesture;
+use crate::app::components::timeline::{grip_style, scaled};
 use crate::app::context::{use_drag, use_mode, use_panels, use_timeline, use_url};
 use crate::app::state::drag::DragState;
 use crate::app::state::panels::Panel;
@@ -80,6 +81,12 @@ fn fault_lane(timeline: TimelineState, editor: Editor, index: usize) -> Option<L
         .or_else(|| lane(timeline, editor.fields(index)?.target))
 }
 
+/// Returns the CSS that puts an element over a part of a lane.
+fn over_lane(left: f64, width: f64, Lane { top, height }: Lane) -> String {
+    let [left, width, top, height] = [left, width, top, height].map(scaled);
+    format!("left: {left}; width: {width}; top: {top}; height: {height}")
+}
+
 /// Returns the time at an x position, rounded to [`STEP`].
 fn time_at(timeline: TimelineState, x: f64) -> Time {
     let at = timeline.axis_untracked().time(x - timeline.frame_untracked().diagram.axis_left);
@@ -99,7 +106,8 @@ struct FaultDrag {
     url: UrlState,
     state: DragState,
     timeline: TimelineState,
-    /// The pointer's x position while its button is down.
+    gesture: Gesture,
+    /// The pointer's x position during the drag.
     pointer: StoredValue<Option<f64>>,
     /// Whether the axis is being extended on every animation frame.
     is_growing: StoredValue<bool>,
@@ -111,24 +119,22 @@ impl FaultDrag {
             url: use_url(),
             state: use_drag(),
             timeline: use_timeline(),
+            gesture: Gesture::new(0),
             pointer: StoredValue::new(None),
             is_growing: StoredValue::new(false),
         }
     }
 
-    fn begin(self, event: &web_sys::PointerEvent) {
-        browser::capture_pointer(event);
-        self.url.end_adjustment();
-        self.state.set_fault_axis(Some(self.timeline.axis_untracked().as_ref().clone()));
-        self.pointer.set_value(Some(browser::timeline_x(event)));
-    }
-
-    /// Calls `apply` with the time under the pointer.
+    /// Calls `apply` with the time under the pointer, if it is dragging.
     fn update(self, event: &web_sys::PointerEvent, apply: impl Fn(Time) + 'static) {
-        if self.pointer.get_value().is_none() {
+        if self.gesture.start_drag(event).is_some() {
+            self.url.end_adjustment();
+            self.state.set_fault_axis(Some(self.timeline.axis_untracked().as_ref().clone()));
+        }
+        if !self.gesture.is_drag(event) {
             return;
         }
-        let x = browser::timeline_x(event);
+        let x = browser::timeline_x(event.client_x());
         self.pointer.set_value(Some(x));
         apply(time_at(self.timeline, x));
         if !self.is_growing.get_value() {
@@ -153,6 +159,7 @@ impl FaultDrag {
     }
 
     fn end(self) {
+        self.gesture.end();
         self.pointer.set_value(None);
         self.state.set_fault_axis(None);
     }
@@ -175,11 +182,11 @@ fn LaneTarget(
     let style = move || {
         let (frame, lane) = (timeline.frame(), lane(timeline, node));
         let (left, width) = (frame.diagram.axis_left, frame.diagram.axis.width());
-        Some(format!("{}; width: {}", over_lane(left, lane?), scaled(width)))
+        Some(over_lane(left, width, lane?))
     };
     let added = move |at| times.with_untracked(|times| fault_for_click(times, node, at));
     let on_move = move |event: web_sys::PointerEvent| {
-        let x = browser::timeline_x(&event);
+        let x = browser::timeline_x(event.client_x());
         let at = time_at(timeline, x);
         let text = added(at)
             .map(|fault| times.with_untracked(|it| click_hint(&fault, at, it.run().setup())));
@@ -190,7 +197,7 @@ fn LaneTarget(
     };
     let on_click = move |event: web_sys::MouseEvent| {
         hint.set(None);
-        if let Some(fault) = added(time_at(timeline, browser::timeline_x(&event))) {
+        if let Some(fault) = added(time_at(timeline, browser::timeline_x(event.client_x()))) {
             editor.add(fault);
         }
     };
@@ -216,21 +223,21 @@ fn FaultBody(editor: Editor, index: usize) -> impl IntoView {
         let (left, right) =
             (x_at(&frame.diagram, fault.start?), x_at(&frame.diagram, fault.end()?));
         let lane = fault_lane(timeline, editor, index)?;
-        Some(format!("{}; width: {}", over_lane(left, lane), scaled(right - left)))
+        Some(over_lane(left, right - left, lane))
     };
     // `offset` is the time from the start of the fault to the point where it was grabbed.
-    let (gesture, offset) = (FaultDrag::new(), StoredValue::new(Duration::ZERO));
+    let (drag, offset) = (FaultDrag::new(), StoredValue::new(Duration::ZERO));
     let on_down = move |event: web_sys::PointerEvent| {
         let from = fault.get_untracked().and_then(|fault| fault.start).unwrap_or_default();
-        gesture.begin(&event);
-        offset.set_value(time_at(timeline, browser::timeline_x(&event)).since(from));
+        drag.gesture.press(&event);
+        offset.set_value(time_at(timeline, browser::timeline_x(event.client_x())).since(from));
     };
     let apply = move |at: Time| {
         let to = Time::ZERO + at.since(Time::ZERO + offset.get_value());
         editor.edit(Change::Adjustment(schema::FAULTS.name), index, FaultEdit::Start(to));
     };
-    let on_move = move |event| gesture.update(&event, apply);
-    let on_up = move |_: web_sys::PointerEvent| gesture.end();
+    let on_move = move |event| drag.update(&event, apply);
+    let on_up = move |_: web_sys::PointerEvent| drag.end();
     view! {
         <div
             class="move-handle"
@@ -244,7 +251,7 @@ fn FaultBody(editor: Editor, index: usize) -> impl IntoView {
     }
 }
 
-/// The width of the area that drags an edge, in pixels.
+/// The width of the area in which a mouse drags an edge, in pixels.
 const EDGE_WIDTH: f64 = 28.0;
 
 /// The draggable start or end of a fault.
@@ -264,7 +271,7 @@ fn FaultEdge(editor: Editor, index: usize, is_end: bool) -> impl IntoView {
             true => x(at()?).max(x(fault.get()?.start?) + EDGE_WIDTH),
             false => x(at()?),
         };
-        Some(over_lane(left, fault_lane(timeline, editor, index)?))
+        Some(grip_style(left, fault_lane(timeline, editor, index)?))
     };
     let label = move || {
         let Some(FaultFields { target, kind_index, .. }) = fault.get() else {
@@ -292,7 +299,7 @@ fn FaultEdge(editor: Editor, index: usize, is_end: bool) -> impl IntoView {
             editor.edit(Change::Adjustment(schema::FAULTS.name), index, edit);
         }
     };
-    let gesture = FaultDrag::new();
+    let drag = FaultDrag::new();
     let apply = move |to: Time| {
         let from = fault.get_untracked().and_then(|fault| fault.start).filter(|_| is_end);
         set(to.since(from.unwrap_or(Time::ZERO)));
@@ -309,7 +316,7 @@ fn FaultEdge(editor: Editor, index: usize, is_end: bool) -> impl IntoView {
     let (_, max) = ranges::FAULT.into_inner();
     view! {
         <button
-            class="resize-handle"
+            class=if is_end { "resize-handle" } else { "resize-handle at-start" }
             role="slider"
             aria-label=label
             aria-valuemin="0"
@@ -318,12 +325,12 @@ fn FaultEdge(editor: Editor, index: usize, is_end: bool) -> impl IntoView {
             aria-valuetext=move || format_duration(value())
             hidden=move || at().is_none()
             style=style
-            on:pointerdown=move |event| gesture.begin(&event)
-            on:pointermove=move |event| gesture.update(&event, apply)
-            on:pointerup=move |_| gesture.end()
-            on:pointercancel=move |_| gesture.end()
+            on:pointerdown=move |event| drag.gesture.press(&event)
+            on:pointermove=move |event| drag.update(&event, apply)
+            on:pointerup=move |_| drag.end()
+            on:pointercancel=move |_| drag.end()
             on:focus=move |_| url.end_adjustment()
-            on:blur=move |_| gesture.end()
+            on:blur=move |_| drag.end()
             on:keydown=on_key
         ></button>
     }

@@ -1,0 +1,140 @@
+//! Tells a sideways drag from a tap, and from a swipe or a pinch, which belong to the browser.
+
+use std::cell::Cell;
+use std::rc::Rc;
+
+use leptos::prelude::*;
+use wasm_bindgen::JsCast as _;
+use web_sys::{Event, HtmlInputElement, PointerEvent};
+
+use crate::app::browser;
+
+/// How far a finger or a pen must move sideways to start a drag, in pixels.
+const TOUCH_THRESHOLD: i32 = 10;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Phase {
+    Idle,
+    /// A press at this position of the viewport, in pixels, that may yet become anything.
+    Pressed {
+        x: i32,
+        y: i32,
+    },
+    Dragging,
+}
+
+/// What a pointer is doing on an element whose `touch-action` allows scrolling and pinching.
+///
+/// The browser sends the first events of those gestures to the element before it cancels the
+/// pointer, so nothing may change until [`Gesture::start_drag`] says so.
+#[derive(Clone, Copy)]
+pub struct Gesture {
+    phase: StoredValue<Phase>,
+    mouse_threshold: i32,
+}
+
+impl Gesture {
+    /// Creates a gesture in which a mouse starts a drag after `mouse_threshold` pixels.
+    pub fn new(mouse_threshold: i32) -> Gesture {
+        let gesture = Gesture { phase: StoredValue::new(Phase::Idle), mouse_threshold };
+        // A second finger, wherever it lands, turns a press into a pinch.
+        if cfg!(not(feature = "ssr")) {
+            browser::listen(&window(), "pointerdown", move |_| {
+                if gesture.is_pressed() {
+                    gesture.end();
+                }
+            });
+        }
+        gesture
+    }
+
+    /// Records a press, and captures its pointer for the element.
+    pub fn press(self, event: &PointerEvent) {
+        if event.is_primary() && event.button() == 0 {
+            // A finger that only scrolls must not leave a focus ring behind.
+            browser::capture_pointer(event, is_mouse(event));
+            self.phase.set_value(Phase::Pressed { x: event.client_x(), y: event.client_y() });
+        }
+    }
+
+    /// Returns the horizontal position of the press, if it becomes a drag with this event.
+    pub fn start_drag(self, event: &PointerEvent) -> Option<i32> {
+        let Phase::Pressed { x, y } = self.phase.get_value() else { return None };
+        let threshold = if is_mouse(event) {
+            self.mouse_threshold
+        } else {
+            TOUCH_THRESHOLD.max((event.client_y() - y).abs() + 1)
+        };
+        (is_held(event) && (event.client_x() - x).abs() >= threshold).then(|| {
+            browser::capture_pointer(event, true);
+            self.phase.set_value(Phase::Dragging);
+            x
+        })
+    }
+
+    /// Returns whether a pointer is down, but has not started a drag.
+    fn is_pressed(self) -> bool {
+        matches!(self.phase.try_get_value(), Some(Phase::Pressed { .. }))
+    }
+
+    /// Returns whether an event is part of a drag that has started.
+    pub fn is_drag(self, event: &PointerEvent) -> bool {
+        self.phase.get_value() == Phase::Dragging && is_held(event)
+    }
+
+    /// Ends the gesture, and returns whether it was a press without a drag.
+    pub fn end(self) -> bool {
+        let was_pressed = self.is_pressed();
+        self.phase.set_value(Phase::Idle);
+        was_pressed
+    }
+}
+
+/// Lets a finger scroll across any native slider. Chromium moves the thumb as soon as a finger lands,
+/// so that `input` event is withheld until the touch proves to be a tap or a drag.
+pub fn guard_native_sliders() {
+    let (gesture, before, withheld) = (Gesture::new(0), Cell::new(0.0), Cell::new(None));
+    let on_event = Rc::new(move |event: &Event| {
+        if !browser::is_within(event, "[type=range]") {
+            return;
+        }
+        let (slider, pointer) =
+            (event_target::<HtmlInputElement>(event), event.unchecked_ref::<PointerEvent>());
+        let is_wanted = match event.type_().as_str() {
+            "pointerdown" if pointer.pointer_type() == "touch" => {
+                before.set(slider.value_as_number());
+                return gesture.press(pointer);
+            }
+            "input" if gesture.is_pressed() => {
+                withheld.set(Some(slider.value_as_number()));
+                return event.stop_propagation();
+            }
+            "pointermove" if gesture.start_drag(pointer).is_some() => true,
+            "pointerup" => gesture.end(),
+            "pointercancel" => {
+                gesture.end();
+                false
+            }
+            _ => return,
+        };
+        if let Some(value) = withheld.take() {
+            slider.set_value_as_number(if is_wanted { value } else { before.get() });
+            if let Some(input) = Event::new("input").ok().filter(|_| is_wanted) {
+                let _ = slider.dispatch_event(&input);
+            }
+        }
+    });
+    for name in ["pointerdown", "input", "pointermove", "pointerup", "pointercancel"] {
+        let on_event = on_event.clone();
+        browser::listen(&window(), name, move |event| on_event(event));
+    }
+}
+
+/// Returns whether the first pointer is still down. A context menu can swallow its release.
+fn is_held(event: &PointerEvent) -> bool {
+    event.is_primary() && event.buttons() != 0
+}
+
+fn is_mouse(event: &PointerEvent) -> bool {
+    event.pointer_type() == "mouse"
+}

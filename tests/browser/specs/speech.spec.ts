@@ -1,0 +1,89 @@
+// What a screen reader is told.
+
+import { expect, type Page, test } from "@playwright/test";
+import { caption, diagram, open } from "../simulator";
+
+const LOST = "B’s write is lost.";
+
+/** Records what is added to live regions. The result returns the new texts, once no more are due. */
+async function listen(page: Page) {
+  await page.evaluate(() => {
+    const heard: string[] = [];
+    Object.assign(window, { heard });
+    new MutationObserver((records) => {
+      for (const { type, target, addedNodes } of records)
+        for (const node of type === "characterData" ? [target] : addedNodes) {
+          const element = node instanceof Element ? node : node.parentElement;
+          const text = node.nodeType === Node.COMMENT_NODE ? "" : node.textContent!.trim();
+          if (text && element?.closest("[aria-live], [role=status], [role=alert]")) heard.push(text);
+        }
+    }).observe(document.body, { subtree: true, childList: true, characterData: true });
+  });
+  return async () => {
+    await page.waitForTimeout(1_000);
+    return page.evaluate<string[]>("heard.splice(0)");
+  };
+}
+
+test("each change of the run is announced once, even if the headline stays", async ({ page }) => {
+  await open(page);
+  const heard = await listen(page);
+  expect(await heard()).toEqual([]);
+  await page.getByRole("switch").click();
+  expect(await heard()).toEqual(["B’s write is safe."]);
+  await page.goBack();
+  expect(await heard()).toEqual([LOST]);
+  await page.getByRole("slider", { name: "Duration of the fault" }).press("ArrowRight");
+  expect(await heard()).toEqual([LOST]);
+  await page.getByLabel("Theme").selectOption("dark");
+  expect(await heard()).toEqual([]);
+});
+
+for (const [query, label] of [
+  ["", "Fault duration in seconds"],
+  ["map=on", "Lease duration in seconds"],
+  ["library=client-go", "Lease duration in seconds"],
+])
+  test(`typing 12 into ?${query} announces nothing for the 1`, async ({ page }) => {
+    await open(page, query);
+    await page.waitForLoadState("networkidle");
+    const heard = await listen(page);
+    await page.getByLabel(label).click();
+    await heard();
+    await page.keyboard.type("1");
+    await expect(page).toHaveURL(/=1(&|$)/);
+    expect(await heard()).toEqual([]);
+    await page.keyboard.type("2\n");
+    const headlines = page.locator(".cap, .map-headline");
+    expect((await heard()).sort()).toEqual((await headlines.allTextContents()).sort());
+  });
+
+test("playback announces each caption and then the headline, but no step", async ({ page }) => {
+  await open(page);
+  const heard = await listen(page);
+  // A field that ends with the text that it began with must not keep the page silent.
+  await page.getByLabel("Fault duration in seconds").click();
+  await page.keyboard.type("81");
+  await page.keyboard.press("Backspace");
+  await page.locator("[data-id=play]").press("ArrowLeft");
+  expect(await heard()).toEqual([await caption(page).textContent()]);
+  await page.keyboard.press("ArrowLeft");
+  expect(await heard()).toEqual([await caption(page).textContent()]);
+  await page.getByRole("button", { name: "Skip to the end" }).click();
+  expect(await heard()).toEqual([LOST]);
+});
+
+test("the feedback on an answer and the grade of an exercise are announced", async ({ page }) => {
+  await open(page, "quiz=stored");
+  let heard = await listen(page);
+  await page.locator(".answers button").first().click();
+  expect(await heard()).toContain(await page.locator(".explanation").textContent());
+  await page.goto("exercises.html");
+  await expect(diagram(page)).toBeVisible();
+  heard = await listen(page);
+  // A click selects the number, as in the simulator.
+  await page.getByRole("textbox", { name: "Duration in seconds" }).click();
+  await page.keyboard.type("8\n");
+  await expect(page.getByRole("textbox", { name: "Duration in seconds" })).toHaveValue("8");
+  expect(await heard()).toEqual([expect.stringMatching(/^Solved\./)]);
+});
