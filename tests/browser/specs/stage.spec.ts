@@ -194,6 +194,17 @@ test("on a laptop, Compare shows the results of both runs", async ({ page }) => 
   await expectToFit(page.getByRole("button", { name: "Swap runs" }));
 });
 
+test("on a laptop, an open panel and its toolbar are not drawn through the log", async ({ page }) => {
+  await open(page);
+  await useTool(page, "Options");
+  await expect(page.locator(".opts")).toBeVisible();
+  const log = page.locator(".log");
+  await log.evaluate((log) => log.scrollIntoView());
+  const picture = await log.screenshot();
+  const style = ".side, .toolbar { visibility: hidden }";
+  expect(picture.equals(await log.screenshot({ style }))).toBe(true);
+});
+
 test("on a phone, the log does not show through the scrubber of the cards", async ({ page }) => {
   await page.setViewportSize(phone);
   await open(page, "t=3");
