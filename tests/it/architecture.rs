@@ -88,8 +88,7 @@ fn text_modules_do_not_run_model_or_read_events() {
     ];
     let analyses = ["assess", "diagnose", "explain", "next_step"];
     let events = ["EventKind", "trace.events", "OutcomeTracker"];
-    for path in
-        ["crates/view/src/text", "crates/check/src/text", "crates/check/src/next_step/button.rs"]
+    for path in ["crates/view/src/text", "crates/check/src/text", "crates/next-step/src/button.rs"]
     {
         assert_does_not_use(path, &[&runs[..], &analyses, &events].concat());
     }

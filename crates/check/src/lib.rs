@@ -9,13 +9,11 @@
 //! | [`symptoms`] | the possible causes of each symptom |
 //! | [`text`] | the English text of the form and the report |
 //! | [`diagram`] | the report's timelines and trade-off plots |
-//! | [`next_step`] | the button below a simulated run that suggests what to try next |
 
 pub mod adviser;
 pub mod diagram;
 mod finding_id;
 pub mod input;
-pub mod next_step;
 pub mod query;
 pub mod reader;
 pub mod symptoms;

@@ -1,7 +1,7 @@
 //! The main button below the timeline, and the link to its alternative.
 
 use leptos::prelude::*;
-use locksim_check::next_step::{Action, ButtonLabel, Offer};
+use locksim_next_step::{Action, ButtonLabel, Offer};
 
 use crate::app::browser;
 use crate::app::context::{use_mode, use_next_step, use_run, use_url};

@@ -1,8 +1,8 @@
 //! Decides what the main button and its alternative do, and carries that out.
 
 use leptos::prelude::*;
-use locksim_check::next_step::{
-    Action, ButtonLabel, FollowUp, FollowUpAction, Offer, Stage, Suggestion,
+use locksim_next_step::{
+    Action, ButtonLabel, FollowUp, FollowUpAction, Offer, Progress, Suggestion,
 };
 use locksim_params::{Params, Query, schema};
 use locksim_view::diagram::live::{can_pause, has_pause};
@@ -61,21 +61,21 @@ impl NextStep {
 
     /// Returns the actions of the main button and its alternative.
     pub fn offer(self) -> Offer {
-        Offer::at(self.stage(), |action| self.is_available(action))
+        Offer::at(self.progress(), |action| self.is_available(action))
     }
 
-    fn stage(self) -> Stage {
+    fn progress(self) -> Progress {
         let (mode, player) = (self.mode.get(), self.player.get());
         match (player.phase(), player.viewing()) {
-            (Phase::Paused(..), _) if !player.is_playing() => Stage::ClockStopped,
-            (Phase::Preparing | Phase::Paused(..), _) => Stage::ClockRunning,
-            (Phase::Resuming(..), _) => Stage::Playback,
-            (Phase::Story { .. }, _) if !self.url.is_compact_figure() => Stage::Playback,
-            _ if mode.is_asking() => Stage::Question,
-            _ if mode.is_client_view() => Stage::ClientView,
-            (_, Viewing::ResumedEarly) => Stage::ResumedEarly,
-            (_, Viewing::Played) | (Phase::OtherVerdict(_), _) => Stage::Played,
-            (_, Viewing::Unplayed) => Stage::Unplayed,
+            (Phase::Paused(..), _) if !player.is_playing() => Progress::ClockStopped,
+            (Phase::Preparing | Phase::Paused(..), _) => Progress::ClockRunning,
+            (Phase::Resuming(..), _) => Progress::Playback,
+            (Phase::Story { .. }, _) if !self.url.is_compact_figure() => Progress::Playback,
+            _ if mode.is_asking() => Progress::Question,
+            _ if mode.is_client_view() => Progress::ClientView,
+            (_, Viewing::ResumedEarly) => Progress::ResumedEarly,
+            (_, Viewing::Played) | (Phase::OtherVerdict(_), _) => Progress::Played,
+            (_, Viewing::Unplayed) => Progress::Unplayed,
         }
     }
 

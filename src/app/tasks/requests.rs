@@ -1,7 +1,7 @@
 //! The requests that the simulator sends to the web worker.
 
 use locksim_analysis::Run;
-use locksim_check::next_step::FollowUp;
+use locksim_next_step::FollowUp;
 use locksim_params::{Query, Resolved};
 use locksim_view::diagram::{SceneSpec, Verdicts};
 

@@ -16,7 +16,7 @@ mod table;
 mod tradeoffs;
 
 pub use answer::describe_reason;
-pub(super) use changes::{describe_change, duration_name};
+pub use changes::{describe_change, duration_name};
 pub use conditions::Conditions;
 pub use findings::FindingText;
 use locksim_model::{AbortPolicy, ClientId};

@@ -372,25 +372,6 @@ fn wait_beyond_the_range_of_the_model_is_not_called_impossible() {
 }
 
 #[test]
-fn next_step_button_and_checker_propose_same_settings() {
-    for (input, check) in [
-        ("library=client-go&scenario=outage&pause=60", "library=client-go&outage=60"),
-        (
-            "library=laravel&scenario=crash&every=5m&work=40",
-            "library=laravel&every=5m&work=40&wait=10m",
-        ),
-        ("library=shedlock&scenario=late&pause=2", "library=shedlock&work=0.5&skew=2"),
-    ] {
-        let timing = |it: Params| (it.lease, it.deadline, it.hold, it.once);
-        assert_eq!(
-            crate::remedies::remedy(input).map(timing),
-            Some(timing(*proposed(check).params())),
-            "{input}"
-        );
-    }
-}
-
-#[test]
 fn proposed_settings_fix_failing_run() {
     for input in [
         "library=client-go&scenario=outage&pause=60",

@@ -1,15 +1,12 @@
-//! Integration tests for the checker and the next-step suggestion.
+//! Integration tests for the checker.
 
 mod cases;
 mod diagram;
-mod failure_modes;
 mod findings;
 mod form;
 mod libraries;
-mod next_step;
 mod properties;
 mod reader;
-mod remedies;
 mod report;
 mod support;
 

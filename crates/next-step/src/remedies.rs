@@ -1,6 +1,6 @@
 //! Chooses the fix that the next-step button offers. Each candidate is simulated first.
 //!
-//! Changes to the lock settings come from the [adviser](crate::adviser). The other fixes change the
+//! Changes to the lock settings come from the [adviser](locksim_check::adviser). The other fixes change the
 //! application, and address violations that the checker does not look for.
 
 use locksim_analysis::run::{NEVER, Run, ServiceFaultKind};
@@ -10,8 +10,8 @@ use locksim_model::{
 };
 use locksim_params::{Params, RenewalChoice, Resolved, ShutdownMode};
 
-use crate::adviser::{round_up_with_margin, with_proposed_settings};
-use crate::query::{KeySet, changed_settings};
+use locksim_check::adviser::{round_up_with_margin, with_proposed_settings};
+use locksim_check::query::{KeySet, changed_settings};
 
 /// The improvement that a suggested fix brings.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -2,9 +2,9 @@
 //! tests check the outcomes of the same runs.
 
 use locksim_analysis::Run;
-use locksim_check::next_step::{NextStep, next_step};
 use locksim_model::OutcomeClass::{Corrupted, Interrupted, Safe, Stuck};
 use locksim_model::{Outcome, RunEndReason, ServiceKind, StorageCheckKind, WorkloadKind};
+use locksim_next_step::{NextStep, next_step};
 use locksim_params::presets::{ChoiceTracker, UserChoice, with_service_defaults};
 use locksim_params::{Params, PoolMode, Scenario};
 use locksim_test_support::{

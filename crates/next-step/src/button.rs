@@ -8,8 +8,8 @@ use locksim_view::text::{
 use serde::{Deserialize, Serialize};
 
 use super::{Benefit, NextStep, RemedyKind, Variation};
-use crate::query::KeySet;
-use crate::text::{describe_change, duration_name};
+use locksim_check::query::KeySet;
+use locksim_check::text::{describe_change, duration_name};
 
 /// The label of the next-step button.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]

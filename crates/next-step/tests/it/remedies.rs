@@ -1,11 +1,13 @@
 //! Tests that the fix offered by the next-step button works and makes nothing else worse.
 
 use locksim_analysis::Run;
-use locksim_check::next_step::{NextStep, next_step};
+use locksim_check::adviser::assess;
+use locksim_check::query::{CheckQuery, keys_in};
+use locksim_next_step::{NextStep, next_step};
 use locksim_params::Params;
 use locksim_test_support::{run, run_query, seconds};
 
-pub fn remedy(query: &str) -> Option<Params> {
+fn remedy(query: &str) -> Option<Params> {
     match next_step(&Run::of(&run_query(query).resolved)) {
         NextStep::Remedy(_, _, run) => Some(*run.params()),
         NextStep::NewRun(..) | NextStep::ExtendFault | NextStep::Lesson => None,
@@ -55,4 +57,25 @@ fn minimum_hold_stays_below_job_period() {
 fn suggested_fix_prevents_rejected_writes_after_early_unlock() {
     let query = "service=chubby&scenario=normal&storage=fencing&sequencer=checked&unlock=early";
     assert_eq!(run(remedy(query).expect("run should have a remedy")).outcome.accepted, 2);
+}
+
+#[test]
+fn next_step_button_and_checker_propose_same_settings() {
+    for (input, check) in [
+        ("library=client-go&scenario=outage&pause=60", "library=client-go&outage=60"),
+        (
+            "library=laravel&scenario=crash&every=5m&work=40",
+            "library=laravel&every=5m&work=40&wait=10m",
+        ),
+        ("library=shedlock&scenario=late&pause=2", "library=shedlock&work=0.5&skew=2"),
+    ] {
+        // A query that omits its lease or its period gets that of the simulator's run.
+        let (query, notices) = CheckQuery::parse(check);
+        let unknown = query.unknown.keys().filter(|key| keys_in(check).contains(key)).collect();
+        let assessment = assess(&CheckQuery { unknown, ..query });
+        let fixed = assessment.after_fix();
+        assert!(notices.is_empty() && !fixed.has_errors(), "{check}");
+        let timing = |lock: Params| (lock.lease, lock.deadline, lock.hold, lock.once);
+        assert_eq!(remedy(input).map(timing), Some(timing(*fixed.query.run().params())), "{input}");
+    }
 }

@@ -1,10 +1,8 @@
 //! Tests the next-step suggestion: its label and the run that it leads to.
 
 use locksim_analysis::Run;
-use locksim_check::next_step::{
-    Benefit, FollowUp, FollowUpAction, NextStep, button_label, next_step,
-};
 use locksim_model::{Duration, Time};
+use locksim_next_step::{Benefit, FollowUp, FollowUpAction, NextStep, button_label, next_step};
 use locksim_params::{Keyword, Query, Resolved};
 use locksim_test_support::menus::menu_columns;
 use locksim_test_support::{any_setups, mixed_setups, query_string, run_query, sample, sweep};

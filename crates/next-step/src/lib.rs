@@ -1,4 +1,5 @@
-//! Chooses what to suggest after a run: either a fix that was verified by simulation or a related
+//! The main button below a run. An [`Offer`] says what it does at each point of a visit, and a
+//! [`FollowUp`] what it suggests after the run: a fix that was verified by simulation, or a related
 //! run.
 
 mod button;
@@ -11,7 +12,7 @@ pub use follow_up::{FollowUp, FollowUpAction, Suggestion};
 use locksim_analysis::Run;
 use locksim_model::{ClientId, Duration, OutcomeClass, ServiceKind, StorageCheckKind};
 use locksim_params::{Params, Resolved, Scenario, presets};
-pub use offer::{Action, Offer, Stage};
+pub use offer::{Action, Offer, Progress};
 pub use remedies::{Benefit, RemedyKind};
 
 /// The suggestion that follows a run.

@@ -1,10 +1,10 @@
-//! What the main button and the link beside it do at each stage of a visit.
+//! What the main button and the link beside it do at each point of a visit.
 
 use super::ButtonLabel;
 
 /// How far the reader has come with the current run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Stage {
+pub enum Progress {
     /// The whole run is shown, and has not been played.
     Unplayed,
     /// The reader has paused client A, and the clock runs.
@@ -75,17 +75,17 @@ pub struct Offer {
 }
 
 impl Offer {
-    /// Returns the offer at `stage`, among the actions that `is_available` accepts.
-    pub fn at(stage: Stage, is_available: impl Fn(Action) -> bool) -> Offer {
-        let ranking: &[Action] = match stage {
-            Stage::Unplayed => &[Action::Pause, Action::FollowUp],
-            Stage::ClockRunning => &[Action::ResumeEarly],
-            Stage::ClockStopped => &[Action::Resume],
-            Stage::Playback => &[Action::Skip],
-            Stage::ResumedEarly => &[Action::PauseLonger, Action::FollowUp],
-            Stage::Played => &[Action::FollowUp, Action::Detour, Action::Pause],
-            Stage::ClientView => &[Action::Reveal],
-            Stage::Question => &[],
+    /// Returns the offer at `progress`, among the actions that `is_available` accepts.
+    pub fn at(progress: Progress, is_available: impl Fn(Action) -> bool) -> Offer {
+        let ranking: &[Action] = match progress {
+            Progress::Unplayed => &[Action::Pause, Action::FollowUp],
+            Progress::ClockRunning => &[Action::ResumeEarly],
+            Progress::ClockStopped => &[Action::Resume],
+            Progress::Playback => &[Action::Skip],
+            Progress::ResumedEarly => &[Action::PauseLonger, Action::FollowUp],
+            Progress::Played => &[Action::FollowUp, Action::Detour, Action::Pause],
+            Progress::ClientView => &[Action::Reveal],
+            Progress::Question => &[],
         };
         let mut available = ranking.iter().copied().filter(|&action| is_available(action));
         Offer { main: available.next(), alternative: available.next() }
@@ -96,52 +96,56 @@ impl Offer {
 mod tests {
     use super::*;
 
-    fn offer(stage: Stage) -> Offer {
-        Offer::at(stage, |action| action != Action::Detour)
+    fn offer(progress: Progress) -> Offer {
+        Offer::at(progress, |action| action != Action::Detour)
     }
 
     #[test]
     fn main_button_is_quiet_exactly_while_there_is_more_to_watch() {
-        for (stage, action, is_prominent) in [
-            (Stage::Unplayed, Action::Pause, true),
-            (Stage::ClockRunning, Action::ResumeEarly, false),
-            (Stage::ClockStopped, Action::Resume, true),
-            (Stage::Playback, Action::Skip, false),
-            (Stage::ResumedEarly, Action::PauseLonger, true),
-            (Stage::Played, Action::FollowUp, true),
-            (Stage::ClientView, Action::Reveal, true),
+        for (progress, action, is_prominent) in [
+            (Progress::Unplayed, Action::Pause, true),
+            (Progress::ClockRunning, Action::ResumeEarly, false),
+            (Progress::ClockStopped, Action::Resume, true),
+            (Progress::Playback, Action::Skip, false),
+            (Progress::ResumedEarly, Action::PauseLonger, true),
+            (Progress::Played, Action::FollowUp, true),
+            (Progress::ClientView, Action::Reveal, true),
         ] {
-            assert_eq!((offer(stage).main, action.is_prominent()), (Some(action), is_prominent));
+            assert_eq!((offer(progress).main, action.is_prominent()), (Some(action), is_prominent));
         }
     }
 
     #[test]
     fn whole_run_offers_both_the_pause_and_the_follow_up() {
-        assert_eq!(offer(Stage::Unplayed).alternative, Some(Action::FollowUp));
-        assert_eq!(offer(Stage::ResumedEarly).alternative, Some(Action::FollowUp));
-        assert_eq!(offer(Stage::Played).alternative, Some(Action::Pause));
+        assert_eq!(offer(Progress::Unplayed).alternative, Some(Action::FollowUp));
+        assert_eq!(offer(Progress::ResumedEarly).alternative, Some(Action::FollowUp));
+        assert_eq!(offer(Progress::Played).alternative, Some(Action::Pause));
     }
 
     #[test]
     fn detour_takes_the_link_of_a_played_run() {
-        assert_eq!(Offer::at(Stage::Played, |_| true).alternative, Some(Action::Detour));
+        assert_eq!(Offer::at(Progress::Played, |_| true).alternative, Some(Action::Detour));
     }
 
     #[test]
     fn only_available_action_gets_the_main_button() {
-        for stage in [Stage::Unplayed, Stage::Played] {
+        for progress in [Progress::Unplayed, Progress::Played] {
             for only in [Action::Pause, Action::FollowUp] {
                 let expected = Offer { main: Some(only), alternative: None };
-                assert_eq!(Offer::at(stage, |action| action == only), expected);
+                assert_eq!(Offer::at(progress, |action| action == only), expected);
             }
         }
     }
 
     #[test]
     fn follow_up_is_withheld_while_it_would_give_the_outcome_away() {
-        for stage in [Stage::ClockRunning, Stage::ClockStopped, Stage::ClientView, Stage::Question]
-        {
-            assert_eq!(Offer::at(stage, |action| action == Action::FollowUp).main, None);
+        for progress in [
+            Progress::ClockRunning,
+            Progress::ClockStopped,
+            Progress::ClientView,
+            Progress::Question,
+        ] {
+            assert_eq!(Offer::at(progress, |action| action == Action::FollowUp).main, None);
         }
     }
 }

@@ -1,0 +1,5 @@
+//! Integration tests for the follow-up that the main button offers.
+
+mod failure_modes;
+mod remedies;
+mod suggestions;
