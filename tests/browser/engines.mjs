@@ -109,8 +109,10 @@ for (const name of (process.env.ENGINES ?? "firefox,webkit").split(",")) {
       await expectText(".cap", "Client A acquires the lock with a lease of");
       await (await find(".play")).click();
       await (await find(".play")).sendKeys(Key.ARROW_RIGHT);
-      await expectText(".cap", "Client A reads the file");
-      await (await find(".next-btn:not(.primary)")).click();
+      await expectText(".cap", "Client A reads the empty file");
+      await (await find(".next-btn.primary")).click();
+      await expectText(".cap", "Client A pauses");
+      await (await find(".alternative")).click();
       await expectText(".cap", "B’s write is lost.");
     });
 
@@ -128,10 +130,10 @@ for (const name of (process.env.ENGINES ?? "firefox,webkit").split(",")) {
     test("the reader pauses and resumes A, and Back cancels another pause", async () => {
       await open("?pause=9");
       await (await find(".next-btn")).click();
-      await expectText(".cap", "Client A is paused");
+      await expectText(".cap", "cannot renew");
       await (await find(".next-btn")).click();
-      await expectText(".next-btn", "Skip to the end");
-      await (await find(".next-btn")).click();
+      await expectText(".alternative", "Skip to the end");
+      await (await find(".alternative")).click();
       await page.navigate().back();
       await expectText(".next-btn", "Pause A yourself");
       await (await find(".next-btn")).click();
@@ -145,7 +147,8 @@ for (const name of (process.env.ENGINES ?? "firefox,webkit").split(",")) {
       await open("?pause=9");
       await expectText(".alternative", "Protect B’s write");
       await (await find(".alternative")).click();
-      await (await find(".next-btn:not(.primary)")).click();
+      await expectText(".alternative", "Skip to the end");
+      await (await find(".alternative")).sendKeys(Key.ENTER);
       await expectText(".cap", "B’s write is safe.");
       await page.navigate().back();
       await expectText(".cap", "B’s write is lost.");
@@ -232,7 +235,7 @@ for (const name of (process.env.ENGINES ?? "firefox,webkit").split(",")) {
       await page.actions().sendKeys(Key.HOME).perform();
       await page.wait(() => page.executeScript(() => window.scrollY === 0), 5_000, "the page does not scroll back");
       // This diagram is tall, so its caption may be below the first screen.
-      await (await find(".next-btn:not(.primary)")).sendKeys(Key.ENTER);
+      await (await find(".alternative")).sendKeys(Key.ENTER);
       await expectText(".cap", "A’s write is lost.");
     });
 

@@ -37,7 +37,7 @@ function round(page, isDragging) {
         frames++;
       }
       if (isDragging) send("pointerup", 0);
-      else document.querySelector(".next-btn").click();
+      else document.querySelector(".alternative").click();
       await frame();
       return { frames, millis: now - start };
     },

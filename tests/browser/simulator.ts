@@ -88,6 +88,22 @@ export const speedUpPlayback = (page: Page) =>
     performance.now = () => now() * 4;
   });
 
+/** Opens a page that has the cards, with a clock that only the test advances. */
+export async function openWithClock(page: Page, url = "./") {
+  await page.clock.install();
+  await page.goto(url);
+  await expect(page.locator(".state-view style")).toBeAttached();
+  await page.clock.pauseAt(Date.now() + 60_000);
+}
+
+/** Plays in frames of 60 ms, the longest that the player accepts, until `isDone` holds. */
+export async function playUntil(page: Page, isDone: () => Promise<boolean>) {
+  for (let frame = 0; !(await isDone()); frame += 4) {
+    expect(frame, await caption(page).innerText()).toBeLessThan(600);
+    for (let step = 0; step < 4; step++) await page.clock.fastForward(60);
+  }
+}
+
 /** Returns whether the page can be scrolled horizontally. */
 export async function scrollsHorizontally(page: Page): Promise<boolean> {
   return page.evaluate(() => {

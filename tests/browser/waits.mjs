@@ -82,7 +82,7 @@ const BENCHMARKS = {
     await page.goto(url, { waitUntil: "commit" });
   },
   async tap(page, url) {
-    await openThrottled(page, url, ["#simulator .strip", "Skip to the end"]);
+    await openThrottled(page, url, ["#simulator .strip", "Next ›"]);
     await page.waitForTimeout(READING_MS);
     await page.tap("#simulator .play");
   },

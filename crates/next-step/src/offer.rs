@@ -11,8 +11,10 @@ pub enum Progress {
     ClockRunning,
     /// Client A is still paused, and there is nothing more to wait for.
     ClockStopped,
-    /// The run has a playhead.
-    Playback,
+    /// The playhead moves.
+    Playing,
+    /// The playhead waits for the reader.
+    Waiting,
     /// The reader's pause has ended, and a longer one would have another outcome.
     ResumedEarly,
     /// The whole run is shown after its playback.
@@ -34,6 +36,8 @@ pub enum Action {
     ResumeEarly,
     /// Ends a live pause whose clock has stopped.
     Resume,
+    /// Plays up to the next caption.
+    Next,
     /// Ends playback.
     Skip,
     /// Leaves the client view.
@@ -52,16 +56,12 @@ impl Action {
             Action::PauseLonger => ("Pause A again", "and wait longer this time"),
             Action::ResumeEarly => ("Resume A", "or wait, and see what B does"),
             Action::Resume => ("Resume A", "it has noticed nothing"),
+            Action::Next => ("Next ›", ""),
             Action::Skip => ("Skip to the end", ""),
             Action::Reveal => ("Show what really happened", ""),
             Action::FollowUp | Action::Detour => return None,
         };
         Some(ButtonLabel::new(title, subtitle))
-    }
-
-    /// Returns whether the main button invites the press. It is quiet while there is more to watch.
-    pub fn is_prominent(self) -> bool {
-        !matches!(self, Action::ResumeEarly | Action::Skip)
     }
 }
 
@@ -70,6 +70,8 @@ impl Action {
 pub struct Offer {
     /// The action of the main button.
     pub main: Option<Action>,
+    /// Whether the main button invites the press. It is quiet while there is more to watch.
+    pub is_prominent: bool,
     /// The action of the link beside it.
     pub alternative: Option<Action>,
 }
@@ -81,14 +83,17 @@ impl Offer {
             Progress::Unplayed => &[Action::Pause, Action::FollowUp],
             Progress::ClockRunning => &[Action::ResumeEarly],
             Progress::ClockStopped => &[Action::Resume],
-            Progress::Playback => &[Action::Skip],
+            Progress::Playing | Progress::Waiting => &[Action::Next, Action::Skip],
             Progress::ResumedEarly => &[Action::PauseLonger, Action::FollowUp],
             Progress::Played => &[Action::FollowUp, Action::Detour, Action::Pause],
             Progress::ClientView => &[Action::Reveal],
             Progress::Question => &[],
         };
         let mut available = ranking.iter().copied().filter(|&action| is_available(action));
-        Offer { main: available.next(), alternative: available.next() }
+        let main = available.next();
+        let is_running = matches!(progress, Progress::ClockRunning | Progress::Playing);
+        let is_prominent = !is_running && main.is_some_and(|main| main != Action::Skip);
+        Offer { main, is_prominent, alternative: available.next() }
     }
 }
 
@@ -106,13 +111,22 @@ mod tests {
             (Progress::Unplayed, Action::Pause, true),
             (Progress::ClockRunning, Action::ResumeEarly, false),
             (Progress::ClockStopped, Action::Resume, true),
-            (Progress::Playback, Action::Skip, false),
+            (Progress::Playing, Action::Next, false),
+            (Progress::Waiting, Action::Next, true),
             (Progress::ResumedEarly, Action::PauseLonger, true),
             (Progress::Played, Action::FollowUp, true),
             (Progress::ClientView, Action::Reveal, true),
         ] {
-            assert_eq!((offer(progress).main, action.is_prominent()), (Some(action), is_prominent));
+            let offer = offer(progress);
+            assert_eq!((offer.main, offer.is_prominent), (Some(action), is_prominent));
         }
+    }
+
+    #[test]
+    fn skip_is_the_link_beside_next_and_otherwise_a_quiet_main_button() {
+        assert_eq!(offer(Progress::Waiting).alternative, Some(Action::Skip));
+        let expected = Offer { main: Some(Action::Skip), is_prominent: false, alternative: None };
+        assert_eq!(Offer::at(Progress::Waiting, |action| action != Action::Next), expected);
     }
 
     #[test]
@@ -131,7 +145,7 @@ mod tests {
     fn only_available_action_gets_the_main_button() {
         for progress in [Progress::Unplayed, Progress::Played] {
             for only in [Action::Pause, Action::FollowUp] {
-                let expected = Offer { main: Some(only), alternative: None };
+                let expected = Offer { main: Some(only), is_prominent: true, alternative: None };
                 assert_eq!(Offer::at(progress, |action| action == only), expected);
             }
         }

@@ -28,8 +28,8 @@ pub enum Phase {
     Story {
         /// The position.
         elapsed: f64,
-        /// Whether the position advances.
-        is_playing: bool,
+        /// Whether the position advances, and how far.
+        motion: Motion,
         /// The [`LivePause::horizon`] of the pause that has led here, whose time axis stays.
         horizon: Option<Time>,
     },
@@ -41,15 +41,26 @@ pub enum Phase {
     Resuming(Arc<LivePause>, f64),
 }
 
+/// How a position in the story advances.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub enum Motion {
+    /// It waits for the reader.
+    Stopped,
+    /// It runs by itself.
+    Playing,
+    /// It moves to this position, which has the next caption, and stops there.
+    Stepping(f64),
+}
+
 /// What the reader has seen of the current run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum Viewing {
     /// It has not been played.
     #[default]
     Unplayed,
-    /// It has been played, at least in part.
+    /// It has played by itself, at least in part.
     Played,
-    /// It comes from a live pause that was too short to change the outcome.
+    /// It comes from a live pause that was too short to show what a long one does.
     ResumedEarly,
 }
 
@@ -65,7 +76,7 @@ pub enum Input {
     /// Stops at a position in the story.
     Seek(f64),
     /// Plays the story from a position.
-    Play(f64),
+    Play(f64, Motion),
     /// Stops at the current position. A live pause has none in the story, and is canceled.
     Stop,
     /// The animation has reached a position.
@@ -106,23 +117,28 @@ impl Player {
     pub fn after(&self, input: Input) -> Option<Player> {
         use Phase::*;
         let Player { mut viewing, mut has_reserved_entry, .. } = *self;
-        let story = |elapsed, is_playing| Story { elapsed, is_playing, horizon: self.horizon() };
+        let story = |elapsed, motion| Story { elapsed, motion, horizon: self.horizon() };
         let phase = match (input, &self.phase) {
             (Input::ChangeRun, _) => {
                 viewing = Viewing::Unplayed;
                 WholeRun
             }
             (Input::ShowVerdict(verdict), _) => OtherVerdict(verdict),
-            (Input::Seek(to), _) | (Input::Stop, &Story { elapsed: to, .. }) => story(to, false),
+            (Input::Seek(to), _) | (Input::Stop, &Story { elapsed: to, .. }) => {
+                story(to, Motion::Stopped)
+            }
             (Input::ShowWholeRun | Input::Stop, _) => WholeRun,
-            (Input::Play(from), _) => {
-                if viewing == Viewing::Unplayed {
+            (Input::Play(from, motion), _) => {
+                if viewing == Viewing::Unplayed && motion == Motion::Playing {
                     viewing = Viewing::Played;
                 }
-                story(from, true)
+                story(from, motion)
             }
-            (Input::Advance(to), Story { is_playing: true, .. }) => story(to, true),
-            (Input::Advance(to), Paused(live, _)) if self.is_playing() => {
+            (Input::Advance(to), &Story { motion: Motion::Stepping(goal), .. }) if to >= goal => {
+                story(goal, Motion::Stopped)
+            }
+            (Input::Advance(to), &Story { motion, .. }) if self.is_moving() => story(to, motion),
+            (Input::Advance(to), Paused(live, _)) if self.is_moving() => {
                 Paused(live.clone(), to.min(live.duration_ms))
             }
             (Input::PauseClient, _) if !self.is_live() => {
@@ -138,7 +154,7 @@ impl Player {
                 if is_early {
                     viewing = Viewing::ResumedEarly;
                 }
-                story(from, true)
+                story(from, Motion::Playing)
             }
             (Input::CancelPause, _) if self.is_live() => WholeRun,
             (Input::EndReservation, phase) if has_reserved_entry => {
@@ -171,14 +187,19 @@ impl Player {
     }
 
     /// Returns whether the position advances.
-    pub fn is_playing(&self) -> bool {
+    pub fn is_moving(&self) -> bool {
         match &self.phase {
-            Phase::Story { is_playing, .. } => *is_playing,
+            Phase::Story { motion, .. } => *motion != Motion::Stopped,
             Phase::Paused(live, elapsed) => *elapsed < live.duration_ms,
             Phase::WholeRun | Phase::OtherVerdict(_) | Phase::Preparing | Phase::Resuming(..) => {
                 false
             }
         }
+    }
+
+    /// Returns whether the position advances by itself, and not just by one step.
+    pub fn is_playing(&self) -> bool {
+        self.is_moving() && !matches!(self.phase, Phase::Story { motion: Motion::Stepping(_), .. })
     }
 
     /// Returns whether the reader has paused client A, and has yet to resume it.

@@ -134,7 +134,7 @@ fn FlyingCopies() -> impl IntoView {
     });
     let copies = Memo::new(move |_| {
         let (player, frame) = (player.get(), timeline.frame());
-        let is_moving = player.is_playing() || frame.playhead.as_ref()?.message.is_some();
+        let is_moving = player.is_moving() || frame.playhead.as_ref()?.message.is_some();
         let elapsed = player.elapsed().filter(|_| is_moving)?;
         Some(flights.read().at(elapsed))
             .filter(|copies| !copies.is_empty() && !browser::prefers_reduced_motion())

@@ -32,7 +32,7 @@ pub fn InlineFigure(
         player.show_whole_run();
         url.set(*query);
         if autoplay && has_shown.is_some() {
-            playback.play(Story::decisive_keyframe_ms);
+            playback.play(Story::before_decisive_write);
         }
     });
     let href = move || ["./?", &url.query().print()].concat();

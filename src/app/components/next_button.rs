@@ -1,10 +1,10 @@
-//! The main button below the timeline, and the link to its alternative.
+//! The main button below the timeline, the link to its alternative, and the way back during playback.
 
 use leptos::prelude::*;
 use locksim_next_step::{Action, ButtonLabel, Offer};
 
 use crate::app::browser;
-use crate::app::context::{use_mode, use_next_step, use_run, use_url};
+use crate::app::context::{use_mode, use_next_step, use_playback, use_run, use_scroller, use_url};
 
 /// Returns a memo of what the main button and its alternative do.
 pub fn use_offer() -> Memo<Offer> {
@@ -12,7 +12,7 @@ pub fn use_offer() -> Memo<Offer> {
     Memo::new(move |_| next_step.offer())
 }
 
-/// The main button. One element pauses, resumes, skips and leads on, so that it keeps the focus.
+/// The main button. One element pauses, resumes, steps and leads on, so that it keeps the focus.
 #[component]
 pub fn NextButton(
     offer: Memo<Offer>,
@@ -28,23 +28,47 @@ pub fn NextButton(
     // An effect that read the mode both directly and through the offer could miss its change.
     let is_reserved = Memo::new(move |_| url.is_compact_figure() && mode.get().is_in_playback());
     Effect::new(move || next_step.replay_deferred());
+    // A button that disappears hands its focus on.
     Effect::new(move || {
+        if action() != Some(Action::Next) && browser::find(".previous:focus").is_some() {
+            browser::focus_in_place("[data-id=next]");
+        }
         if (action().is_none() || is_reserved.get())
-            && browser::find("[data-id=next]:focus").is_some()
+            && browser::find(":is([data-id=next], .previous):focus").is_some()
         {
             browser::focus_in_place("#simulator .play");
         }
     });
-    let class = move || match action() {
-        _ if is_reserved.get() => "btn primary next-btn reserved",
-        Some(action) if action.is_prominent() && !is_quiet.get() => "btn primary next-btn",
-        Some(_) | None => "btn next-btn",
+    let class = move || {
+        if action().is_none() {
+            // The attribute `hidden` would take the focus away before it can be handed on.
+            "next-btn absent"
+        } else if is_reserved.get() {
+            "btn primary next-btn reserved"
+        } else if offer.get().is_prominent && !is_quiet.get() {
+            "btn primary next-btn"
+        } else {
+            "btn next-btn"
+        }
     };
     view! {
-        <button data-id="next" class=class hidden=move || action().is_none() on:click=move |_| next_step.perform(untrack(action))>
+        <button data-id="next" class=class on:click=move |_| next_step.perform(untrack(action))>
             <span>{move || label.get().title}</span>
             <small>{move || label.get().subtitle}</small>
         </button>
+    }
+}
+
+/// The button that goes back by one caption. The style sheet shows it while there is a playhead.
+#[component]
+pub fn PreviousButton() -> impl IntoView {
+    let (playback, scroller) = (use_playback(), use_scroller());
+    let on_click = move |_| {
+        scroller.reveal_above_buttons();
+        playback.step(-1);
+    };
+    view! {
+        <button data-id="previous" class="btn previous" aria-label="Previous" on:click=on_click>"‹"</button>
     }
 }
 

@@ -18,8 +18,8 @@ pub fn init_page(query_string: &str, placement: Placement) {
     context::provide(query_string, placement);
     use_navigator().start();
     Effect::new(|| {
-        // These buttons mean something else after each press.
-        browser::ignore_double_clicks(".next-btn, .alternative, .forward");
+        // These buttons mean something else after each press, or take the place of one that does.
+        browser::ignore_double_clicks(".next-btn, .alternative, .forward, .answers .btn");
         guard_native_sliders();
     });
 

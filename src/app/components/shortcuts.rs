@@ -28,8 +28,9 @@ fn key_handler() -> impl Fn(web_sys::KeyboardEvent) + Copy {
     let (panels, pauser, scroller) = (use_panels(), use_pauser(), use_scroller());
     move |event| {
         let matches = |selector| browser::is_within(&event, selector);
-        let (is_in_control, is_in_player) =
-            (matches(CONTROLS), matches(".play, .scrubber, .cards-toggle, .view-switch"));
+        let is_in_control = matches(CONTROLS);
+        let is_in_player = matches(".play, .scrubber, .cards-toggle, .view-switch")
+            || matches(".previous, .next-btn") && !mode.get().is_live();
         let has_ctrl = event.ctrl_key() || event.meta_key();
         let is_figure = url.place() == Placement::Embedded;
         let shows_whole_run = !mode.get().is_in_playback();

@@ -166,9 +166,9 @@ impl Navigator {
         query.view.quiz = None;
         self.url.replace(query);
         if self.url.place() != Placement::Lesson {
-            self.playback.play(Story::decisive_keyframe_ms);
+            self.playback.play(Story::before_decisive_write);
         } else if query.view.state {
-            self.playback.play(Story::before_expiry_ms);
+            self.playback.play(Story::before_expiry);
         }
     }
 }

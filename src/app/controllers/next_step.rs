@@ -69,8 +69,14 @@ impl NextStep {
         match (player.phase(), player.viewing()) {
             (Phase::Paused(..), _) if !player.is_playing() => Progress::ClockStopped,
             (Phase::Preparing | Phase::Paused(..), _) => Progress::ClockRunning,
-            (Phase::Resuming(..), _) => Progress::Playback,
-            (Phase::Story { .. }, _) if !self.url.is_compact_figure() => Progress::Playback,
+            (Phase::Resuming(..), _) => Progress::Playing,
+            (Phase::Story { .. }, _) if !self.url.is_compact_figure() => {
+                if player.is_moving() {
+                    Progress::Playing
+                } else {
+                    Progress::Waiting
+                }
+            }
             _ if mode.is_asking() => Progress::Question,
             _ if mode.is_client_view() => Progress::ClientView,
             (_, Viewing::ResumedEarly) => Progress::ResumedEarly,
@@ -99,6 +105,12 @@ impl NextStep {
                         self.suggestion(&recent.reply, action).is_some()
                     })
             }
+            // The answers of a figure keep their row during playback, and there is no other.
+            Action::Next if self.url.place() == Placement::Embedded => !self.mode.get().is_asking(),
+            // The lesson and the slides have their own way forward.
+            Action::Next => self.url.place() != Placement::Lesson && !self.url.is_presenting(),
+            // A figure has an icon for that, which needs no row of its own.
+            Action::Skip if self.url.place() == Placement::Embedded => false,
             // The lesson's own button skips, so a step gains no button while it plays.
             Action::Skip if self.url.place() == Placement::Lesson => {
                 self.url.allows_live_pause()
@@ -115,10 +127,11 @@ impl NextStep {
         match action {
             Some(Action::Pause | Action::PauseLonger) => self.pauser.pause(),
             Some(Action::ResumeEarly | Action::Resume) => self.pauser.resume(),
+            Some(Action::Next) => self.playback.advance(),
             Some(Action::Skip) => self.player.show_whole_run(),
             Some(Action::Reveal) => {
                 self.navigator.edit_view(|view| view.client_view = false);
-                self.playback.play(Story::first_fault_ms);
+                self.playback.play(Story::first_fault);
             }
             Some(action @ (Action::FollowUp | Action::Detour)) => self.follow_up(action),
             None => {}
@@ -189,8 +202,8 @@ impl NextStep {
         (self.player.generation(), untrack(|| self.panels.current()))
     }
 
-    /// Plays the run of `params` from the first point where it differs from the current run. If only
-    /// storage treats the same pause differently, that is where the lease expires.
+    /// Plays the run of `params` from one caption before its first new one. If only storage treats
+    /// the same pause differently, it starts as the lease expires.
     fn play(self, params: Params) {
         let before = self.run.scene_untracked();
         let Params { storage, fence_reads, .. } = params;
@@ -200,9 +213,9 @@ impl NextStep {
         self.navigator.edit(Change::Step, |current| *current = params);
         self.playback.play(move |story| {
             if is_same_pause {
-                story.before_expiry_ms()
+                story.before_expiry()
             } else {
-                story.keyframes[story.first_new_keyframe(before.story())].start_ms()
+                story.before_first_new(before.story())
             }
         });
     }

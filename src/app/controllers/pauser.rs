@@ -1,9 +1,10 @@
 //! Lets the reader pause client A, and turns the press that resumes it into the setting `pause`.
 
 use leptos::prelude::*;
-use locksim_view::diagram::live::{LivePause, is_resumed_early};
+use locksim_view::diagram::live::{LivePause, invites_longer_pause};
 use locksim_view::player::{Input, Phase};
 
+use crate::app::browser;
 use crate::app::state::cards::CardsState;
 use crate::app::state::drag::DragState;
 use crate::app::state::player::PlayerState;
@@ -41,12 +42,15 @@ impl Pauser {
         self.cards.open_for_playback();
         self.url.begin_pause();
         self.run.when_ready(move || match LivePause::new(&self.run.scene_untracked().run) {
-            Some(live) => self.player.run_clock(live.into()),
+            Some(live) => {
+                let clock = live.clock();
+                self.player.start(Input::StandInReady(live.into()), clock);
+            }
             None => self.cancel(),
         });
     }
 
-    /// Writes the elapsed time to the URL, and plays that run from the same instant.
+    /// Writes the elapsed time to the URL, and plays that run from where A resumes.
     pub fn resume(self) {
         self.run.when_ready(move || {
             let Phase::Paused(live, ms) = self.player.get_untracked().phase().clone() else {
@@ -59,10 +63,16 @@ impl Pauser {
             self.url.commit(Change::Step, query);
             self.run.when_ready(move || {
                 let scene = self.run.scene_untracked();
-                let from =
-                    scene.story().ms_to_reach(live.time_at(ms), &self.timeline.axis_untracked());
-                let is_early = ms < live.duration_ms && is_resumed_early(&scene.run, &stand_in.run);
-                self.player.play(Input::RunReady { from, is_early }, scene, f64::INFINITY);
+                let (story, pause) = (scene.story(), scene.run.scenario_pause());
+                // The press is rounded up, and what happens until then gets no caption, so that A
+                // resumes at once.
+                let first = pause.map_or(0, |pause| story.first_from(pause.to));
+                let clock =
+                    story.clock(story.keyframes[first].caption_ms(), 0.0, story.duration_ms);
+                let from = clock.position_ms(browser::prefers_reduced_motion());
+                let is_early = ms < live.duration_ms
+                    && invites_longer_pause(&scene.run, &stand_in.run, scene.placement);
+                self.player.start(Input::RunReady { from, is_early }, clock);
             });
         });
     }

@@ -1,11 +1,14 @@
 //! Playback commands. Each command waits until the scene is ready, and playback never goes past an
 //! unanswered quiz question.
 
+use std::ops::Range;
+
 use leptos::prelude::*;
 use locksim_analysis::snapshot::Moment;
 use locksim_view::diagram::Story;
-use locksim_view::player::Input;
+use locksim_view::player::{Input, Motion, Phase};
 
+use crate::app::browser;
 use crate::app::state::cards::CardsState;
 use crate::app::state::drag::DragState;
 use crate::app::state::player::PlayerState;
@@ -48,30 +51,35 @@ impl Playback {
     pub fn toggle(self) {
         self.when_ready(move || {
             let player = self.player.get_untracked();
-            if player.is_playing() {
-                self.player.send(Input::Stop);
-            } else {
-                self.play(move |_| player.elapsed().unwrap_or_default());
+            match player.elapsed().filter(|&elapsed| elapsed <= self.limit_ms()) {
+                _ if player.is_playing() => drop(self.player.send(Input::Stop)),
+                Some(elapsed) => self.play_from(elapsed, self.player.ms_since_jump()),
+                None => self.play_from(0.0, 0.0),
             }
         });
     }
 
-    /// Starts playback at the position that `from` returns. Playback stops at the end of the run or
-    /// at an unanswered quiz question.
-    pub fn play(self, from: impl FnOnce(&Story) -> f64 + 'static) {
+    /// Starts playback with the caption of the keyframe whose index `first` returns. Playback stops
+    /// at the end of the run or at an unanswered quiz question.
+    pub fn play(self, first: impl FnOnce(&Story) -> usize + 'static) {
         self.when_ready(move || {
-            self.drag.release();
-            self.cards.open_for_playback();
             let scene = self.run.scene_untracked();
-            let until = self.end_ms();
-            let from = Some(from(scene.story())).filter(|from| *from < until).unwrap_or_default();
-            self.player.play(Input::Play(from), scene, until);
+            let from_ms = scene.story().keyframes[first(scene.story())].caption_ms();
+            self.play_from(if from_ms <= self.limit_ms() { from_ms } else { 0.0 }, 0.0);
         });
     }
 
-    /// Returns the position where playback must stop, in milliseconds. During a quiz, that is just
+    fn play_from(self, from_ms: f64, shown_ms: f64) {
+        self.drag.release();
+        self.cards.open_for_playback();
+        let clock = self.run.scene_untracked().story().clock(from_ms, shown_ms, self.limit_ms());
+        let from_ms = clock.position_ms(browser::prefers_reduced_motion());
+        self.player.start(Input::Play(from_ms, Motion::Playing), clock);
+    }
+
+    /// Returns the last position that playback may show, in milliseconds. During a quiz, that is just
     /// before the answer is revealed.
-    fn end_ms(self) -> f64 {
+    fn limit_ms(self) -> f64 {
         let scene = self.run.scene_untracked();
         let story = scene.story();
         untrack(|| self.quiz.open_question()).map_or(story.duration_ms, |question| {
@@ -89,23 +97,39 @@ impl Playback {
         });
     }
 
-    /// Moves by a number of keyframes. Stepping past the last keyframe displays the whole run or
+    /// Jumps by a number of keyframes. Stepping past the last keyframe displays the whole run or
     /// the quiz question.
     pub fn step(self, keyframes: isize) {
         self.when_ready(move || {
             let scene = self.run.scene_untracked();
-            let (story, end) = (scene.story(), self.end_ms());
-            let count = (0..story.keyframes.len())
-                .take_while(|&it| story.keyframe_shown_ms(it) < end)
-                .count();
+            let (story, limit_ms) = (scene.story(), self.limit_ms());
+            let count = story.keyframe_at(limit_ms) + 1;
             let current =
                 self.player.get_untracked().elapsed().map(|elapsed| story.keyframe_at(elapsed));
             let target = current.unwrap_or(count).saturating_add_signed(keyframes);
             if target < count {
-                self.player.seek(story.keyframe_shown_ms(target));
+                self.player.seek(story.keyframes[target].still_ms().min(limit_ms));
             } else {
                 self.player.show_whole_run();
             }
         });
+    }
+
+    /// Plays the movement up to the next caption, and waits there. After the last, or if that
+    /// movement is already under way, it jumps like [`step`](Self::step).
+    pub fn advance(self) {
+        let Phase::Story { elapsed, motion, .. } = *self.player.get_untracked().phase() else {
+            return;
+        };
+        let scene = self.run.scene_untracked();
+        match scene.story().next_movement(elapsed, self.limit_ms()) {
+            Some(Range { start, end })
+                if motion != Motion::Stepping(end) && !browser::prefers_reduced_motion() =>
+            {
+                let clock = scene.story().clock(start, f64::INFINITY, end);
+                self.player.start(Input::Play(start, Motion::Stepping(end)), clock);
+            }
+            Some(_) | None => self.step(1),
+        }
     }
 }

@@ -127,14 +127,14 @@ fn ResetButton(host_query: ReadSignal<String>) -> impl IntoView {
 /// The button that ends playback. It is an icon, so that it fits beside the caption.
 #[component]
 fn SkipButton() -> impl IntoView {
-    let (url, player, mode) = (use_url(), use_player(), use_mode());
+    let (player, mode) = (use_player(), use_mode());
     Effect::new(move || {
         if !mode.get().is_in_playback() && browser::find(".skip-icon:focus").is_some() {
             browser::focus_in_place(".play");
         }
     });
     view! {
-        <button class="skip-icon" hidden=move || !url.is_compact_figure() aria-label="Skip to the end" title="Skip to the end" on:click=move |_| player.show_whole_run()>
+        <button class="skip-icon" aria-label="Skip to the end" title="Skip to the end" on:click=move |_| player.show_whole_run()>
             <svg viewBox="0 0 20 20" aria-hidden="true"><path d="M4 4l9 6-9 6zM16 3v14"></path></svg>
         </button>
     }

@@ -153,7 +153,7 @@ impl Lesson {
     pub fn demonstrate(self) {
         self.conclude();
         if self.position().step().has_state_view {
-            self.playback.play(Story::before_expiry_ms);
+            self.playback.play(Story::before_expiry);
         } else if self.mode.get().shows_map {
             self.scroller.reveal_top();
         }

@@ -14,7 +14,9 @@ use crate::app::browser;
 use crate::app::components::caption::{Answers, Caption, PlayButton, PrintedUrl, Steps};
 use crate::app::components::cards_slot::ViewSwitch;
 use crate::app::components::log::Log;
-use crate::app::components::next_button::{AlternativeButton, NextButton, use_offer};
+use crate::app::components::next_button::{
+    AlternativeButton, NextButton, PreviousButton, use_offer,
+};
 use crate::app::components::panel_frame::{MapPanel, Panels};
 use crate::app::components::run_view::{Notices, Views, init_page};
 use crate::app::components::sentence::{Sentence, Settings};
@@ -100,7 +102,7 @@ pub fn Simulator(
             <Experiments class="experiments wide-only" />
             <div class="main-column">
                 <Stage controls figure=Views().into_any()>
-                    <Caption><Answers /><AlternativeButton offer /><PlayButton /><NextButton offer /></Caption>
+                    <Caption><Answers /><AlternativeButton offer /><PlayButton /><PreviousButton /><NextButton offer /></Caption>
                 </Stage>
                 <AlternativeButton offer />
                 <Steps />

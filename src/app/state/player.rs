@@ -1,17 +1,10 @@
 //! The signal that holds the [`Player`], and the animation that advances it.
 
-use std::sync::Arc;
-use std::time::Duration;
-
 use leptos::prelude::*;
-use locksim_view::diagram::live::LivePause;
-use locksim_view::diagram::{Scene, Within as _};
+use locksim_view::diagram::{Clock, Within as _};
 use locksim_view::player::{Input, Player};
 
 use crate::app::browser;
-
-/// How long each keyframe is displayed if the user prefers reduced motion.
-const KEYFRAME_DURATION: Duration = Duration::from_millis(2_200);
 
 /// The maximum time that one animation frame advances playback, in milliseconds. This avoids a jump
 /// when a background tab, which receives no frames, becomes visible again.
@@ -24,6 +17,8 @@ pub struct PlayerState {
     speed: StoredValue<f64>,
     repeats: StoredValue<bool>,
     generation: StoredValue<u32>,
+    /// When the playhead last jumped to a position, in the milliseconds of [`browser::now`].
+    jumped_at: StoredValue<f64>,
 }
 
 impl PlayerState {
@@ -33,6 +28,7 @@ impl PlayerState {
             speed: StoredValue::new(1.0),
             repeats: StoredValue::new(false),
             generation: StoredValue::new(0),
+            jumped_at: StoredValue::new(f64::NEG_INFINITY),
         }
     }
 
@@ -84,66 +80,43 @@ impl PlayerState {
 
     /// Pauses at a position, in milliseconds of playback time.
     pub fn seek(self, elapsed: f64) {
+        self.jumped_at.set_value(browser::now());
         self.send(Input::Seek(elapsed));
     }
 
-    /// Runs the clock of a live pause until it stops, if the player is waiting for that.
-    pub fn run_clock(self, live: Arc<LivePause>) {
-        if self.send(Input::StandInReady(live)) {
-            self.animate(0.0, f64::INFINITY, browser::now(), self.generation());
+    /// Returns the milliseconds since the last [`seek`](Self::seek), for which its caption has been shown.
+    pub fn ms_since_jump(self) -> f64 {
+        browser::now() - self.jumped_at.get_value()
+    }
+
+    /// Sends an input that starts a movement, and runs its clock if the current phase accepts it.
+    pub fn start(self, input: Input, clock: Clock) {
+        if self.send(input) {
+            self.animate(clock, browser::now(), self.generation());
         }
     }
 
-    /// Sends an input that starts the story, and plays up to `until` milliseconds of playback time.
-    pub fn play(self, start: Input, scene: Arc<Scene>, until: f64) {
-        let (true, Some(from)) = (self.send(start), self.get_untracked().elapsed()) else { return };
-        let until = until.min(scene.story().duration_ms);
-        if browser::prefers_reduced_motion() {
-            let first = scene.story().keyframe_at(from);
-            self.step_keyframes(scene, first, until, self.generation());
-        } else {
-            self.animate(from, until, browser::now(), self.generation());
-        }
-    }
-
-    fn animate(self, mut elapsed: f64, until: f64, last_frame: f64, generation: u32) {
+    fn animate(self, mut clock: Clock, last_frame: f64, generation: u32) {
         request_animation_frame(move || {
             // An inline figure can be unmounted while it plays, which disposes of its signals.
             if self.generation.try_get_value() != Some(generation) {
                 return;
             }
             let (now, player) = (browser::now(), self.get_untracked());
-            elapsed += (now - last_frame).within(0.0, MAX_FRAME_TIME) * self.speed.get_value();
-            if elapsed >= until {
+            clock.tick((now - last_frame).within(0.0, MAX_FRAME_TIME) * self.speed());
+            if clock.has_ended() {
                 if !self.repeats() {
                     return self.show_whole_run();
                 }
-                elapsed = 0.0;
+                clock.rewind();
             }
-            let stepped = player.pace().filter(|_| browser::prefers_reduced_motion());
-            let position = stepped.map_or(elapsed, |live| live.last_event_ms(elapsed));
+            let position = clock.position_ms(browser::prefers_reduced_motion());
             if Some(position) != player.elapsed() {
                 self.send(Input::Advance(position));
             }
-            if self.get_untracked().is_playing() {
-                self.animate(elapsed, until, now, generation);
+            if self.get_untracked().is_moving() {
+                self.animate(clock, now, generation);
             }
         });
-    }
-
-    /// Displays the keyframes one at a time without animation, starting at `index`.
-    fn step_keyframes(self, scene: Arc<Scene>, mut index: usize, until: f64, generation: u32) {
-        if self.generation.try_get_value() != Some(generation) {
-            return;
-        }
-        if scene.story().keyframe_shown_ms(index) >= until {
-            if !self.repeats() {
-                return self.show_whole_run();
-            }
-            index = 0;
-        }
-        self.send(Input::Advance(scene.story().keyframe_shown_ms(index)));
-        let delay = KEYFRAME_DURATION.div_f64(self.speed.get_value());
-        set_timeout(move || self.step_keyframes(scene, index + 1, until, generation), delay);
     }
 }

@@ -61,7 +61,7 @@ impl TimelineState {
             live.filter(|axis| is_live.get() || scene.run.end < axis.end()).unwrap_or(fitted)
         });
         let handles = Memo::new(move |_| {
-            let is_at_rest = !player.get().is_playing() && !mode.get().hides_outcome();
+            let is_at_rest = !player.get().is_moving() && !mode.get().hides_outcome();
             // The fault editor has its own handles.
             if is_at_rest && !panels.is_open(Panel::Faults) { url.handles() } else { Vec::new() }
         });

@@ -142,8 +142,8 @@ impl UrlState {
             })
     }
 
-    /// Returns whether this is a figure without a live pause. It skips playback with an icon
-    /// instead of the main button.
+    /// Returns whether this is a figure without a live pause. Its main button has no part in
+    /// playback.
     pub fn is_compact_figure(self) -> bool {
         self.place == Placement::Embedded && !self.allows_live_pause()
     }

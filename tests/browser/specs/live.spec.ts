@@ -11,6 +11,8 @@ import {
   expectStageToFit,
   expectToFit,
   open,
+  openWithClock,
+  playUntil,
   stepLog,
   WINDOWS,
 } from "../simulator";
@@ -21,26 +23,11 @@ const entry = (page: Page) => page.evaluate(() => history.state ?? 0);
 
 test.describe.configure({ timeout: 120_000 });
 
-async function openWithClock(page: Page, url = "./") {
-  await page.clock.install();
-  await page.goto(url);
-  await expect(page.locator(".state-view style")).toBeAttached();
-  await page.clock.pauseAt(Date.now() + 60_000);
-}
-
-/** Plays in frames of 60 ms, the longest that the player accepts, until `isDone` holds. */
-async function playUntil(page: Page, isDone: () => Promise<boolean>) {
-  for (let frame = 0; !(await isDone()); frame += 4) {
-    expect(frame, await caption(page).innerText()).toBeLessThan(600);
-    for (let step = 0; step < 4; step++) await page.clock.fastForward(60);
-  }
-}
-
-/** Expects the main button's sides and bottom where they were. A page scrolls only by whole pixels. */
+/** Expects the main button's right edge and bottom where they were. A page scrolls only by whole pixels. */
 async function expectButtonAt(page: Page, box: { x: number; y: number; width: number; height: number }) {
   const shift = async () => {
     const { x, y, width, height } = (await main(page).boundingBox())!;
-    return Math.hypot(x - box.x, width - box.width, y + height - box.y - box.height);
+    return Math.hypot(x + width - box.x - box.width, y + height - box.y - box.height);
   };
   await expect.poll(shift).toBeLessThanOrEqual(1);
 }
@@ -52,7 +39,7 @@ const playToInvitation = (page: Page) => playUntil(page, () => page.locator(".ne
 
 for (const [query, moment, verdict, invitation] of [
   ["", "cannot renew", "Nothing is lost.", "Pause A again"],
-  ["", "Client B reads", "A’s write is lost.", "Protect A’s write"],
+  ["", "Client B reads", "A’s write is lost.", "Pause A again"],
   ["", "Now resume A", "B’s write is lost.", "Protect B’s write"],
   ["storage=fencing", "cannot renew", "Nothing is lost.", "Pause A again"],
   ["storage=fencing", "Client B reads", "A’s write is lost.", "Prevent silent data loss"],
@@ -99,7 +86,7 @@ for (const size of Object.values(WINDOWS))
       ["Protect A’s write", "A’s write is safe."],
     ]) {
       await expect(page.locator(".primary:visible")).toHaveText([new RegExp(label)]);
-      await page.mouse.click(box.x + 4, box.y + box.height / 2);
+      await page.mouse.click(box.x + box.width - 4, box.y + box.height / 2);
       await page.clock.runFor(20);
       await playUntil(page, async () => {
         await expectButtonAt(page, box);
@@ -112,6 +99,17 @@ for (const size of Object.values(WINDOWS))
     await main(page).filter({ hasText: "Take the lesson" }).click();
     await expect(page).toHaveURL(/learn\.html$/);
   });
+
+test("after A has written before B, the link leads to the remedy", async ({ page }) => {
+  await openWithClock(page);
+  await main(page).click();
+  await playToCaption(page, "Client B reads");
+  await main(page).click();
+  await expect(caption(page)).toContainText("Client A resumes");
+  await page.clock.resume();
+  for (const name of ["Skip to the end", "Protect A’s write"]) await page.getByRole("button", { name }).click();
+  await expect(page).toHaveURL(/storage=conditional/);
+});
 
 test("after fencing, the link leads to the gap", async ({ page }) => {
   await open(page);
@@ -214,7 +212,7 @@ test("reduced motion shows no count between two events", async ({ page }) => {
 
 for (const [presses, label] of [
   [1, "Resume A"],
-  [2, "Skip to the end"],
+  [2, "Next"],
 ] as const) {
   test(`${presses} presses before the app has loaded lead to “${label}”`, async ({ page }) => {
     const unblock = await blockRequests(page, "**/*_bg.wasm");
@@ -226,7 +224,7 @@ for (const [presses, label] of [
     await expect(main(page)).toContainText(label);
     await expect(main(page)).toBeFocused();
     await expect(page.locator(".cards")).toBeVisible();
-    expect(await main(page).boundingBox()).toEqual(box);
+    await expectButtonAt(page, box!);
   });
 }
 

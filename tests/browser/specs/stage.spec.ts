@@ -121,7 +121,7 @@ for (const size of [{ width: 320, height: 553 }, laptop, { width: 683, height: 3
 
 test("a double click is one press", async ({ page }) => {
   await open(page);
-  for (const label of ["Resume A", "Skip to the end", "Pause A again"]) {
+  for (const label of ["Resume A", "Next"]) {
     await main(page).dblclick();
     await expect(main(page)).toContainText(label);
   }

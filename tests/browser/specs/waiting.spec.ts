@@ -68,7 +68,7 @@ test("Play can be clicked before the controls load", async ({ page }) => {
   await page.goto("./?pause=3");
   await page.locator(".previewed .play").click();
   unblock();
-  await expect(next(page)).toHaveText("Skip to the end");
+  await expect(next(page)).toHaveText("Next ›");
 });
 
 test("the next button shows that it is computing and defers a click until it is ready", async ({ page }) => {
@@ -138,8 +138,8 @@ test("Play waits for a long run and then plays it", async ({ page }) => {
   await page.getByRole("button", { name: "Play", exact: true }).first().click();
   await expect(caption(page)).toHaveText(SIMULATING);
   unblock();
-  await expect(caption(page)).toContainText(/is the leader|becomes leader/, { timeout: 20_000 });
-  await expect(next(page)).toHaveText("Skip to the end");
+  await expect(caption(page)).toContainText(/The leader keeps|becomes leader/, { timeout: 20_000 });
+  await expect(next(page)).toHaveText("Next ›");
 });
 
 test("a long run is shown even if the worker fails to start", async ({ page }) => {

@@ -6,8 +6,8 @@ use locksim_next_step::{Benefit, FollowUp, FollowUpAction, NextStep, button_labe
 use locksim_params::{Keyword, Query, Resolved};
 use locksim_test_support::menus::menu_columns;
 use locksim_test_support::{any_setups, mixed_setups, query_string, run_query, sample, sweep};
-use locksim_view::diagram::Scene;
-use locksim_view::diagram::live::{LivePause, can_pause, stand_in};
+use locksim_view::diagram::live::{LivePause, can_pause, invites_longer_pause, stand_in};
+use locksim_view::diagram::{Placement, Scene};
 
 /// Presses the main button whenever it is prominent, and returns its titles after the reader's pause.
 fn path_to_lesson(mut current: Resolved) -> Vec<String> {
@@ -16,6 +16,11 @@ fn path_to_lesson(mut current: Resolved) -> Vec<String> {
     {
         current = current.edit(|params| params.pause = live.pause_at(live.duration_ms));
     }
+    follow_ups(current)
+}
+
+/// Returns the titles of the follow-ups that lead from a run to the lesson.
+fn follow_ups(mut current: Resolved) -> Vec<String> {
     let (mut visited, mut titles) = (Vec::new(), Vec::new());
     loop {
         assert!(!visited.contains(&current.print()) && visited.len() < 30, "{visited:#?}");
@@ -34,11 +39,20 @@ fn path_to_lesson(mut current: Resolved) -> Vec<String> {
 }
 
 #[test]
-fn first_page_leads_through_fencing_the_retry_and_redlock_to_the_lesson() {
-    assert_eq!(
-        path_to_lesson(Resolved::default()).join(" > "),
-        "Protect B’s write > Let A try again > What if a clock jumps? > Protect A’s write > Take the lesson"
-    );
+fn first_page_leads_through_fencing_the_retry_and_redlock_wherever_a_is_resumed() {
+    let expected = "Protect B’s write > Let A try again > What if a clock jumps? > Protect A’s write > Take the lesson";
+    assert_eq!(path_to_lesson(Resolved::default()).join(" > "), expected);
+    let stand_in = Run::of(&stand_in(&Resolved::default()));
+    let longest = LivePause::new(&stand_in).expect("the run has a pause").pause_at(f64::MAX);
+    let pauses = (1..).map(|tenths| Duration::from_millis(100) * tenths);
+    for pause in pauses.take_while(|pause| *pause <= longest) {
+        let resumed = Resolved::default().edit(|params| params.pause = pause);
+        // The main button otherwise starts another pause.
+        if pause == longest || !invites_longer_pause(&Run::of(&resumed), &stand_in, Placement::Page)
+        {
+            assert_eq!(follow_ups(resumed).join(" > "), expected, "after {pause}");
+        }
+    }
 }
 
 #[test]

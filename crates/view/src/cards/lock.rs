@@ -48,7 +48,7 @@ pub struct ServerTile {
     pub owner: Option<ClientId>,
     /// What it stores, or that it is down.
     pub content: Phrase,
-    /// Its name or the jump of its clock, if the run treats the servers differently.
+    /// Its name, if the run treats the servers differently. It stands out if its clock is off.
     pub label: Option<Phrase>,
 }
 
@@ -154,10 +154,12 @@ fn describe_end(LockEnd { client, reason }: LockEnd) -> String {
 
 fn key_tiles(service: &ServiceState, setup: &Setup) -> Vec<ServerTile> {
     let has_labels = setup.faults.iter().any(|fault| fault.target.server().is_some());
-    let fitting = |long: Phrase, short: &str| {
-        let width = text_width(&long.text, 12, long.emphasis != Quiet);
-        let fits = width <= TILES_WIDTH / f64::from(setup.servers());
-        if fits { long } else { long.emphasis.of(short) }
+    let label = |id: ServerId, server: &ServerState| {
+        let emphasis = if server.clock.forward == server.clock.backward { Quiet } else { Alert };
+        let name = server_name(id, setup);
+        let fits =
+            text_width(&name, 12, emphasis != Quiet) <= TILES_WIDTH / f64::from(setup.servers());
+        emphasis.of(if fits { name } else { id.number().to_string() })
     };
     let tile = |(id, server): (ServerId, &ServerState)| ServerTile {
         owner: server.key,
@@ -166,11 +168,7 @@ fn key_tiles(service: &ServiceState, setup: &Setup) -> Vec<ServerTile> {
             None if server.is_down || service.has_outage => Alert.of("down"),
             None => Quiet.of("free"),
         },
-        label: has_labels.then(|| match describe_offset(server.clock, setup) {
-            // A server's clock never goes back.
-            Some(offset) => fitting(Alert.of(offset), "fast"),
-            None => fitting(Quiet.of(server_name(id, setup)), &id.number().to_string()),
-        }),
+        label: has_labels.then(|| label(id, server)),
     };
     servers(service).map(tile).collect()
 }

@@ -8,10 +8,12 @@ use locksim_analysis::Run;
 use locksim_analysis::snapshot::Moment;
 use locksim_analysis::sort::CompactSort as _;
 use locksim_model::engine::StepBudget;
-use locksim_model::{ClientId, Duration, EventKind, Time, Trace};
+use locksim_model::{ClientId, Duration, EventKind, StorageCheckKind, Time, Trace};
 use locksim_params::{PauseMeaning, Resolved, ranges};
 
+use super::clock::{Clock, Still, reading_ms};
 use super::pending::QUICK_SCENE_MAX_STEPS;
+use super::scene::Placement;
 use super::story::{FLIGHT_MS, KeyframeKind, Playhead, select_keyframes};
 use crate::text::live::{self, StopReason};
 
@@ -23,15 +25,6 @@ const TICK: Duration = Duration::from_micros(1);
 
 /// How long the clock runs if the reader has nothing to wait for.
 const IDLE_DURATION: Duration = Duration::from_secs(3);
-
-/// The playback time in which what is left of the lease drains, in milliseconds.
-const DRAIN_MS: f64 = 4_000.0;
-
-/// The longest playback time of any later wait, such as a lock-delay, in milliseconds.
-const MAX_WAIT_MS: f64 = 2_500.0;
-
-/// The least playback time of a caption for each of its bytes, in milliseconds.
-const READING_MS: f64 = 32.0;
 
 /// Returns whether `run` is a single update whose scenario pauses client A.
 pub fn has_pause(run: &Resolved) -> bool {
@@ -57,7 +50,7 @@ pub fn stand_in(run: &Resolved) -> Resolved {
 
 /// Returns whether the reader has resumed A too early to see what the stand-in shows: `run` loses
 /// nothing, and storage treats its writes differently.
-pub fn is_resumed_early(run: &Run, stand_in: &Run) -> bool {
+fn is_resumed_early(run: &Run, stand_in: &Run) -> bool {
     let outcome = |run: &Run| {
         let rejected = run.rejected_writes.first().map(|rejected| rejected.write.client);
         // Behind a pool, chance decides whether a release works, and so who else gets to write.
@@ -65,6 +58,18 @@ pub fn is_resumed_early(run: &Run, stand_in: &Run) -> bool {
         (accepted, rejected, run.last_lost_update().is_some())
     };
     run.last_lost_update().is_none() && outcome(run) != outcome(stand_in)
+}
+
+/// Returns whether to offer a longer pause after the reader has resumed A in `run`.
+///
+/// If A writes before the next holder, its own write is lost, which fencing does not prevent. That is
+/// an outcome in its own right, but the first page is on its way to fencing.
+pub fn invites_longer_pause(run: &Run, stand_in: &Run, placement: Placement) -> bool {
+    let loses_own_write = |run: &Run| run.overwritten_clients().contains(&ClientId::A);
+    let leads_to_fencing =
+        placement == Placement::Page && run.params().storage == StorageCheckKind::Unchecked;
+    is_resumed_early(run, stand_in)
+        || leads_to_fencing && loses_own_write(run) && !loses_own_write(stand_in)
 }
 
 /// An instant at which the clock changes its pace.
@@ -111,7 +116,7 @@ impl LivePause {
                 && run.setup().profile().expires();
             if is_expiry {
                 expiry = Some(keyframe.to);
-                // Beside another caption, this one might be too brief to read.
+                // Another caption says enough for the time that the lease drains.
                 if cues.is_empty() {
                     let halfway = pause.from + keyframe.to.since(pause.from) / 2;
                     cues.push(Cue::new(halfway, Some(live::draining_caption(run.setup()).into())));
@@ -139,7 +144,7 @@ impl LivePause {
         cues.push(Cue::new(pause.from, Some(live::start_caption(run, pause.from))));
         cues.push(Cue::new(stop, Some(live::stop_caption(run, stop, reason))));
         cues.compact_sort_by_key(|cue| (cue.at, cue.event));
-        let duration_ms = schedule(&mut cues, expiry);
+        let duration_ms = schedule(&mut cues);
         Some(LivePause { cues, duration_ms, horizon: stop + PAUSE_STEP + run.end.since(pause.to) })
     }
 
@@ -154,7 +159,8 @@ impl LivePause {
         let last = &self.cues[index - 1];
         self.cues.get(index).map_or(last.at, |next| {
             let progress = (elapsed_ms - last.ms) / (next.ms - last.ms);
-            last.at + Duration::from_micros((micros(last.at, next.at) * progress) as u64)
+            let micros = next.at.since(last.at).as_micros() as f64;
+            last.at + Duration::from_micros((micros * progress) as u64)
         })
     }
 
@@ -167,9 +173,10 @@ impl LivePause {
         Playhead { is_live: true, now: Moment { pending_event, ..playhead.now }, ..playhead }
     }
 
-    /// Returns the playback time of the latest event up to `elapsed_ms`, for reduced motion.
-    pub fn last_event_ms(&self, elapsed_ms: f64) -> f64 {
-        self.reached(elapsed_ms).last().map_or(0.0, |cue| cue.ms)
+    /// Returns the clock of the whole pause. If motion is reduced, it shows only the events.
+    pub fn clock(&self) -> Clock {
+        let still = |cue: &Cue| Still { from_ms: cue.ms, position_ms: cue.ms };
+        Clock::new(self.cues.iter().map(still).collect(), 0.0..f64::INFINITY, 0.0..self.duration_ms)
     }
 
     /// Returns the playback time of the first event at or after `at`, or infinity if the clock stops
@@ -227,23 +234,18 @@ fn pause_until(start: Time, press: Time) -> Duration {
     (press.since(start) + TICK).round_up(PAUSE_STEP)
 }
 
-/// Sets the playback time of each cue, and returns that of the last.
-fn schedule(cues: &mut [Cue], expiry: Option<Time>) -> f64 {
-    let (start, last) = (cues[0].at, cues.len() - 1);
-    let drained = expiry.unwrap_or(cues[last].at);
-    for index in 0..last {
-        let (cue, next) = (&cues[index], cues[index + 1].at);
-        let steady_ms = DRAIN_MS * micros(cue.at, next) / micros(start, drained);
-        let ms = match &cue.caption {
-            _ if Some(cue.at) < expiry => steady_ms,
-            Some(caption) => steady_ms.min(MAX_WAIT_MS).max(READING_MS * caption.len() as f64),
-            None => FLIGHT_MS,
-        };
-        cues[index + 1].ms = cue.ms + ms;
+/// Sets the playback time of each cue, and returns that of the last. A cue without a caption is the
+/// flight of a write, which counts toward the reading time of the caption that stays.
+fn schedule(cues: &mut [Cue]) -> f64 {
+    let (mut landed_ms, mut read_ms) = (0.0, 0.0);
+    for cue in cues {
+        if let Some(caption) = &cue.caption {
+            cue.ms = f64::max(landed_ms, read_ms);
+            (landed_ms, read_ms) = (cue.ms, cue.ms + reading_ms(caption));
+        } else {
+            cue.ms = f64::max(landed_ms, read_ms - FLIGHT_MS);
+            landed_ms = cue.ms + FLIGHT_MS;
+        }
     }
-    cues[last].ms
-}
-
-fn micros(from: Time, to: Time) -> f64 {
-    to.since(from).as_micros() as f64
+    landed_ms
 }

@@ -5,6 +5,7 @@
 //! run.
 
 mod axis;
+mod clock;
 mod collision;
 mod geometry;
 pub mod live;
@@ -23,6 +24,7 @@ mod svg;
 mod timeline;
 
 pub use axis::TimeAxis;
+pub use clock::{Clock, reading_ms};
 pub use geometry::{Point, Rect, Within};
 pub use metrics::text_width;
 pub(crate) use metrics::wrap;

@@ -6,6 +6,7 @@ use locksim_analysis::failure_map::FailureMap;
 use locksim_model::Time;
 use locksim_params::ResolvedQuery;
 
+use super::clock::reading_ms;
 use super::map::{MapImage, Selection};
 use super::metrics::wrap;
 use super::palette::ColorRole;
@@ -23,9 +24,6 @@ const MARGIN: f64 = 20.0;
 
 /// The duration of an animation frame, in milliseconds.
 const FRAME_MS: u16 = 80;
-
-/// How long the animation shows the verdict, in milliseconds.
-const VERDICT_FRAME_MS: u16 = 3_000;
 
 /// Returns the image of a query: the run's summary, its failure map if that is shown, its
 /// diagram and its verdict. If there is a quiz, the image shows the run only up to the question.
@@ -62,12 +60,13 @@ pub fn animation_frames(scene: &Scene) -> Vec<(Diagram, u16)> {
         column.write_steps(scene, diagram.markers.len());
         column
     };
-    let mut frames = vec![(
-        captioned(&end, &scene.title(), ColorRole::for_tone(scene.tone())),
-        VERDICT_FRAME_MS,
-    )];
-    for elapsed_ms in (0..scene.story().duration_ms as u32).step_by(FRAME_MS.into()) {
-        let playhead = scene.story().playhead_at(elapsed_ms.into(), &axis);
+    let (title, story) = (scene.title(), scene.story());
+    let verdict = captioned(&end, &title, ColorRole::for_tone(scene.tone()));
+    let mut frames = vec![(verdict, reading_ms(&title) as u16)];
+    let mut clock = story.clock(0.0, 0.0, story.duration_ms);
+    while !clock.has_ended() {
+        let playhead = story.playhead_at(clock.position_ms(false), &axis);
+        clock.tick(FRAME_MS.into());
         let options = SceneOptions { markers: Markers::Shown, ..SceneOptions::new(WIDTH, &axis) };
         let diagram = scene.diagram(SceneOptions { playhead: Some(&playhead), ..options });
         let column = captioned(&diagram, &playhead.caption, ColorRole::Foreground);

@@ -380,10 +380,7 @@ impl Scene {
 
     /// Returns every caption that playback can show.
     pub fn captions(&self) -> impl Iterator<Item = &String> {
-        self.story()
-            .keyframes
-            .iter()
-            .flat_map(|keyframe| keyframe.in_flight_caption.iter().chain([&keyframe.caption]))
+        self.story().keyframes.iter().map(|keyframe| &keyframe.caption)
     }
 
     /// Returns a text description of the diagram for screen readers.

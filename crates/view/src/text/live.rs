@@ -31,15 +31,15 @@ pub fn start_caption(run: &Run, at: Time) -> String {
     } else {
         "has yet to acquire the lock"
     };
-    format!("Client A {done}, and now it is paused.")
+    format!("Client A {done} and is now paused.")
 }
 
 /// Says why A's lease drains.
 pub fn draining_caption(setup: &Setup) -> &'static str {
     match setup.clients[ClientId::A].renewal {
-        RenewalPolicy::Never => "Client A is paused, but its lease keeps running.",
+        RenewalPolicy::Never => "Its lease keeps running during the pause.",
         RenewalPolicy::UntilWrite | RenewalPolicy::Always => {
-            "Client A is paused, so it cannot renew its lease."
+            "While paused, A cannot renew its lease."
         }
     }
 }
@@ -57,7 +57,7 @@ pub fn expiry_caption(setup: &Setup) -> String {
 
 /// Describes a read without saying whether the copy will be stale.
 pub fn read_caption(client: ClientId) -> String {
-    format!("Client {client} reads the file, and adds its line to its copy.")
+    format!("Client {client} reads the file and edits its copy.")
 }
 
 /// Says why the clock has stopped at `at`, and what to do.

@@ -30,9 +30,7 @@ fn cards_at(run: &Run, at: Time) -> Cards {
 
 fn keyframes(run: &Run) -> Vec<Playhead> {
     let (story, axis) = (Story::new(run), axis(&[run], 1_080.0, Layout::Wide));
-    (0..story.keyframes.len())
-        .map(|index| story.playhead_at(story.keyframe_shown_ms(index), &axis))
-        .collect()
+    story.keyframes.iter().map(|keyframe| story.playhead_at(keyframe.still_ms(), &axis)).collect()
 }
 
 #[test]
@@ -322,6 +320,13 @@ fn caption_does_not_precede_its_result() {
             assert_captions_follow_results(&run, live.duration_ms, |ms| live.playhead_at(ms));
         }
     }
+}
+
+#[test]
+fn server_keeps_its_name_after_its_clock_has_jumped() {
+    let run = Run::of(&resolve_query("service=redlock&scenario=clock-jump"));
+    let label = cards_at(&run, run.end).lock.tiles[2].label.clone().expect("the tiles have names");
+    assert_eq!((label.text.as_str(), label.emphasis), ("redis 3", Emphasis::Alert));
 }
 
 #[test]

@@ -7,8 +7,10 @@ use locksim_analysis::snapshot::Snapshot;
 use locksim_model::{Duration, Event, EventKind, Outcome, ServiceKind, Time, WorkloadKind};
 use locksim_params::{Keyword as _, Params, Resolved, Scenario};
 use locksim_test_support::{mixed_setups, resolve_query, sample, sweep};
-use locksim_view::diagram::live::{LivePause, can_pause, is_resumed_early, stand_in};
-use locksim_view::diagram::{DrawOptions, Layout, Shape, Story, TimeAxis, axis, draw};
+use locksim_view::diagram::live::{LivePause, can_pause, invites_longer_pause, stand_in};
+use locksim_view::diagram::{
+    DrawOptions, Layout, Placement, Shape, Story, TimeAxis, axis, draw, reading_ms,
+};
 
 /// The run of a stand-in, with its pace.
 struct Paused {
@@ -37,7 +39,16 @@ impl Paused {
     fn presses(&self) -> [f64; 4] {
         let hash: u32 = self.run.resolved.print().bytes().map(u32::from).sum();
         let between = self.live.duration_ms * f64::from(hash % 97) / 97.0;
-        [0.0, self.live.last_event_ms(between), between, self.live.duration_ms]
+        [0.0, self.last_event_ms(between), between, self.live.duration_ms]
+    }
+
+    /// Returns the playback time of the latest event up to `ms`.
+    fn last_event_ms(&self, ms: f64) -> f64 {
+        let mut clock = self.live.clock();
+        while clock.position_ms(false) < ms.min(self.live.duration_ms) {
+            clock.tick(ms - clock.position_ms(false));
+        }
+        clock.position_ms(true)
     }
 
     fn frames(&self) -> impl Iterator<Item = f64> {
@@ -167,8 +178,9 @@ fn clock_never_goes_back_or_stalls() {
         let (live, link) = (&paused.live, paused.run.resolved.print());
         assert!(paused.frames().map(|ms| live.time_at(ms)).is_sorted(), "{link}");
         assert!(live.pause_at(f64::MAX) <= paused.run.params().pause, "{link}");
-        // No caption stays for longer than a lease takes to drain.
-        assert!(paused.frames().all(|ms| ms - live.last_event_ms(ms) <= 4_000.0), "{link}");
+        let is_stalled =
+            |ms: f64| ms - paused.last_event_ms(ms) > reading_ms(&live.playhead_at(ms).caption);
+        assert!(!paused.frames().step_by(10).any(is_stalled), "{link}");
     }
 }
 
@@ -203,7 +215,7 @@ fn clock_stops_at_a_lost_update_or_where_a_longer_pause_changes_nothing() {
 }
 
 #[test]
-fn lease_drains_in_four_seconds_whatever_its_duration() {
+fn lease_drains_while_two_captions_are_read_whatever_its_duration() {
     for &service in ServiceKind::ALL {
         for lease in ["2", "30", "10m"] {
             let query = format!("service={}&lease={lease}", service.keyword());
@@ -211,19 +223,23 @@ fn lease_drains_in_four_seconds_whatever_its_duration() {
             let has_expired =
                 |ms: &f64| paused.live.playhead_at(*ms).caption.contains("lease expires");
             let expiry = paused.frames().find(has_expired);
-            let is_on_time = expiry.is_some_and(|ms| (ms - 4_000.0).abs() <= 10.0);
+            let read = |ms| reading_ms(&paused.live.playhead_at(ms).caption);
+            let is_on_time = expiry.is_some_and(|ms| ms == read(0.0) + read(ms - 10.0));
             assert_eq!(is_on_time, paused.run.setup().profile().expires(), "{query}: {expiry:?}");
         }
     }
 }
 
 #[test]
-fn first_page_reaches_its_verdict_within_twenty_seconds_of_playback() {
+fn reader_who_waits_sees_the_loss_within_22_seconds_and_on_the_same_axis() {
     let paused = Paused::of("");
-    let (ms, run) = (paused.live.duration_ms, paused.resumed(f64::MAX));
+    let run = paused.resumed(f64::MAX);
     let (story, axis) = (Story::new(&run), TimeAxis::linear(paused.live.horizon, 500.0));
     assert!(run.last_lost_update().is_some() && run.end < axis.end());
-    assert!(ms + story.duration_ms - story.ms_to_reach(paused.live.time_at(ms), &axis) < 20_000.0);
+    let resumed_at = run.scenario_pause().expect("the run has a pause").to;
+    let [resume, loss] = [story.first_from(resumed_at), story.before_decisive_write() + 1]
+        .map(|index| story.keyframes[index].caption_ms());
+    assert!(paused.live.duration_ms + loss - resume < 22_000.0);
 }
 
 #[test]
@@ -239,7 +255,22 @@ fn longer_pause_is_invited_only_if_it_changes_an_outcome_without_a_loss() {
         ("pause-at=unlock&pause=1", false),
     ] {
         let run = Run::of(&resolve_query(query));
-        assert_eq!(is_resumed_early(&run, &Paused::of(query).run), expected, "{query}");
+        let is_invited = invites_longer_pause(&run, &Paused::of(query).run, Placement::Embedded);
+        assert_eq!(is_invited, expected, "{query}");
+    }
+}
+
+#[test]
+fn first_page_also_invites_a_longer_pause_if_unchecked_storage_loses_the_write_of_a() {
+    for (query, expected) in [
+        ("pause=3", true),
+        ("pause=5.3", true),
+        ("pause=6", false),
+        ("storage=fencing&pause=5.3", false),
+    ] {
+        let run = Run::of(&resolve_query(query));
+        let is_invited = invites_longer_pause(&run, &Paused::of(query).run, Placement::Page);
+        assert_eq!(is_invited, expected, "{query}");
     }
 }
 

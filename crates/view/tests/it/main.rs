@@ -6,6 +6,7 @@ mod diagram;
 mod embedding;
 mod exports;
 mod live;
+mod pace;
 mod player;
 mod support;
 mod text;

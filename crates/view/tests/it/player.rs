@@ -8,6 +8,7 @@ use locksim_test_support::seeded;
 use locksim_view::diagram::Scene;
 use locksim_view::diagram::live::{LivePause, stand_in};
 use locksim_view::player::Input::{self, *};
+use locksim_view::player::Motion::{Playing, Stepping};
 use locksim_view::player::{Phase, Player, Viewing};
 use proptest::prelude::*;
 use proptest::sample::select;
@@ -26,7 +27,17 @@ fn short_pause() -> Vec<Input> {
 /// Returns the commands that are about the run in the URL.
 fn commands() -> Vec<Input> {
     let verdict = Scene::new(Resolved::default()).verdict.into();
-    vec![ChangeRun, ShowWholeRun, ShowVerdict(verdict), Seek(50.0), Play(50.0), Stop, CancelPause]
+    let step = Play(50.0, Stepping(900.0));
+    vec![
+        step,
+        ChangeRun,
+        ShowWholeRun,
+        ShowVerdict(verdict),
+        Seek(50.0),
+        Play(50.0, Playing),
+        Stop,
+        CancelPause,
+    ]
 }
 
 fn after(player: &Player, inputs: &[Input]) -> Player {
@@ -57,8 +68,8 @@ proptest! {
                 PauseClient => reserved_entries += 1,
                 EndReservation => reserved_entries -= 1,
                 ChangeRun => prop_assert_eq!((next.viewing(), next.horizon()), (Viewing::Unplayed, None)),
-                Advance(to) if player.is_live() => prop_assert_eq!(next.is_playing(), to < LIVE.duration_ms),
-                Advance(_) => prop_assert!(player.is_playing()),
+                Advance(to) if player.is_live() => prop_assert_eq!(next.is_moving(), to < LIVE.duration_ms),
+                Advance(_) => prop_assert!(player.is_moving()),
                 StandInReady(_) => prop_assert_eq!(player.phase(), &Phase::Preparing),
                 RunReady { .. } => prop_assert!(player.is_live() && !player.awaits_resume()),
                 _ => {}
@@ -101,20 +112,33 @@ fn end_of_the_reservation_cancels_a_pause_only_before_the_press() {
     let resuming = after(&paused, &[ResumeClient, EndReservation]);
     assert_eq!(*resuming.phase(), Phase::Resuming(LIVE.clone(), 1_000.0));
     let resumed = after(&resuming, &[RunReady { from: 0.0, is_early: false }]);
-    assert_eq!((resumed.is_playing(), resumed.viewing()), (true, Viewing::Played));
+    assert_eq!((resumed.is_moving(), resumed.viewing()), (true, Viewing::Played));
 }
 
 #[test]
 fn story_advances_until_it_is_stopped() {
-    let player =
-        after(&Player::default(), &[Play(0.0), CancelPause, Advance(5.0), Stop, Advance(9.0)]);
+    let player = after(
+        &Player::default(),
+        &[Play(0.0, Playing), CancelPause, Advance(5.0), Stop, Advance(9.0)],
+    );
     assert_eq!((player.elapsed(), player.viewing()), (Some(5.0), Viewing::Played));
+}
+
+#[test]
+fn step_moves_without_playing_and_stops_at_its_goal() {
+    let moving = after(&Player::default(), &[Play(0.0, Stepping(7.0)), Advance(5.0)]);
+    assert!(moving.is_moving() && !moving.is_playing());
+    let stopped = after(&moving, &[Advance(9.0), Advance(12.0)]);
+    assert_eq!((stopped.elapsed(), stopped.is_moving()), (Some(7.0), false));
 }
 
 #[test]
 fn axis_of_a_pause_lasts_for_its_playback_and_an_early_resume_for_its_run() {
     let resumed = after(&Player::default(), &short_pause());
-    assert_eq!(after(&resumed, &[Stop, Seek(0.0), Play(0.0)]).horizon(), Some(LIVE.horizon));
-    let replayed = after(&resumed, &[ShowWholeRun, Play(0.0)]);
+    assert_eq!(
+        after(&resumed, &[Stop, Seek(0.0), Play(0.0, Playing)]).horizon(),
+        Some(LIVE.horizon)
+    );
+    let replayed = after(&resumed, &[ShowWholeRun, Play(0.0, Playing)]);
     assert_eq!((replayed.horizon(), replayed.viewing()), (None, Viewing::ResumedEarly));
 }

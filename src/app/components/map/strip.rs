@@ -84,7 +84,7 @@ pub fn StripSlider(
             && select_at(x)
             && url.place() != Placement::Lesson
         {
-            play(Story::first_fault_ms);
+            play(Story::first_fault);
         }
         tapped_x.set_value(None);
     };
@@ -95,7 +95,7 @@ pub fn StripSlider(
         }
         if key == "Enter" || key == " " {
             if marker.get().is_some() || select(&|it| it.stop_at(it.position(value()))) {
-                play(|_| 0.0);
+                play(|_| 0);
             }
         } else if !select(&|it| it.stop_after_key(&key, value())) {
             return;
@@ -157,8 +157,8 @@ fn bands(layout: &StripLayout, width: f64, marker: Option<Duration>) -> impl Int
     }
 }
 
-/// Returns a function that plays the run from a position in its story, and brings the stage into view.
-fn use_play_in_view() -> impl Fn(fn(&Story) -> f64) + Copy {
+/// Returns a function that plays the run from a keyframe, and brings the stage into view.
+fn use_play_in_view() -> impl Fn(fn(&Story) -> usize) + Copy {
     let (playback, scroller) = (use_playback(), use_scroller());
     move |from| {
         playback.play(from);

@@ -15,8 +15,7 @@ use locksim_model::{ClientId, Duration, Route, Setup, Time};
 
 use super::{Importance, InFlightMessage, Keyframe, KeyframeKind};
 use crate::text::{
-    NarrationStyle, describe_event, in_flight_write_caption, intro_caption, never_acquires_clause,
-    token_or_version,
+    NarrationStyle, describe_event, intro_caption, never_acquires_clause, token_or_version,
 };
 
 /// The maximum number of keyframes for a scheduled job or a leader election.
@@ -54,7 +53,7 @@ pub fn select_keyframes(run: &Run) -> Vec<Keyframe> {
     if !waiting.is_empty() {
         keyframes.push(
             Keyframe::new(run.end, never_acquires_clause(run, waiting) + ".")
-                .highlighted(KeyframeKind::NeverAcquired),
+                .with_major_importance(KeyframeKind::NeverAcquired),
         );
     }
     keyframes.compact_sort_by_key(|keyframe| keyframe.at);
@@ -104,7 +103,7 @@ fn classify(keyframe: Keyframe, annotation: &Annotation, setup: &Setup) -> Keyfr
             ..keyframe.with_major_importance(KeyframeKind::Client)
         },
         Annotation::Work(_, WorkAnnotation::Aborted { .. }) | Annotation::WorkOverlap(_) => {
-            keyframe.highlighted(KeyframeKind::Client)
+            keyframe.with_major_importance(KeyframeKind::Client)
         }
         Annotation::Fault(_, ref fault) => classify_fault(keyframe, fault),
         Annotation::Tenure(client, TenureAnnotation::Granted(grant)) => {
@@ -137,10 +136,7 @@ fn classify(keyframe: Keyframe, annotation: &Annotation, setup: &Setup) -> Keyfr
         Annotation::Storage(StorageAnnotation::Rejected(WriteRejection {
             write, is_slow, ..
         })) => {
-            let keyframe = Keyframe {
-                in_flight_caption: Some(in_flight_write_caption(write.client)),
-                ..keyframe.highlighted(KeyframeKind::Rejection)
-            };
+            let keyframe = keyframe.with_major_importance(KeyframeKind::Rejection);
             with_write_message(keyframe, &write, is_slow, setup)
         }
         Annotation::Lock(..)
@@ -154,21 +150,17 @@ fn classify(keyframe: Keyframe, annotation: &Annotation, setup: &Setup) -> Keyfr
 fn classify_fault(keyframe: Keyframe, fault: &FaultAnnotation) -> Keyframe {
     match *fault {
         FaultAnnotation::Paused {
-            phase: phase @ (PausePhase::FirstWhileHolding | PausePhase::LaterWhileHolding),
+            phase: PausePhase::FirstWhileHolding | PausePhase::LaterWhileHolding,
             ..
-        } => {
-            let min_caption_ms = if phase == PausePhase::FirstWhileHolding { 2_000.0 } else { 0.0 };
-            Keyframe {
-                to: keyframe.at + EPSILON,
-                min_caption_ms,
-                ..keyframe.with_normal_importance(KeyframeKind::Fault)
-            }
-        }
+        } => Keyframe {
+            to: keyframe.at + EPSILON,
+            ..keyframe.with_normal_importance(KeyframeKind::Fault)
+        },
         FaultAnnotation::Resumed(
             ResumeState::LossDetected
             | ResumeState::UnawareOfLoss
             | ResumeState::AboutToAbort { is_lost: true },
-        ) => keyframe.highlighted(KeyframeKind::Client),
+        ) => keyframe.with_major_importance(KeyframeKind::Client),
         FaultAnnotation::Resumed(_) => keyframe.with_minor_importance(KeyframeKind::Client),
         FaultAnnotation::HangEnded => keyframe,
         FaultAnnotation::Crashed { .. }
@@ -219,7 +211,6 @@ fn classify_tenure_end(
 ) -> Keyframe {
     match (reason, kind) {
         (_, Some(TenureEndKind::Expired { at, .. })) => Keyframe {
-            min_caption_ms: 1_300.0,
             at,
             from: at,
             to: at,
@@ -241,12 +232,11 @@ fn classify_tenure_end(
 
 fn classify_write(keyframe: Keyframe, accepted: WriteAcceptance, setup: &Setup) -> Keyframe {
     match accepted.write.period {
-        Some(_) if accepted.is_duplicate => keyframe.highlighted(KeyframeKind::Loss),
+        Some(_) if accepted.is_duplicate => keyframe.with_major_importance(KeyframeKind::Loss),
         Some(_) => keyframe.with_major_importance(KeyframeKind::Client),
-        None if accepted.overwritten_client.is_some() => Keyframe {
-            in_flight_caption: Some(in_flight_write_caption(accepted.write.client)),
-            ..keyframe.highlighted(KeyframeKind::Loss)
-        },
+        None if accepted.overwritten_client.is_some() => {
+            keyframe.with_major_importance(KeyframeKind::Loss)
+        }
         None if accepted.is_late => keyframe.with_major_importance(KeyframeKind::Write),
         None if setup.workload.kind().repeats() => keyframe,
         None => keyframe.with_normal_importance(KeyframeKind::Write),
@@ -278,7 +268,6 @@ impl Keyframe {
             at,
             kind: KeyframeKind::Client,
             caption,
-            in_flight_caption: None,
             client: None,
             event: None,
             pending_event: None,
@@ -286,13 +275,10 @@ impl Keyframe {
             to: at,
             message: None,
             importance: Importance::Normal,
-            is_highlighted: false,
             follows_lock_loss: false,
-            min_caption_ms: 0.0,
             start_ms: 0.0,
             advance_ms: 0.0,
             flight_ms: 0.0,
-            dwell_ms: 0.0,
             advance_from: Time::ZERO,
         }
     }
@@ -307,9 +293,5 @@ impl Keyframe {
 
     fn with_major_importance(self, kind: KeyframeKind) -> Keyframe {
         Keyframe { kind, importance: Importance::Major, ..self }
-    }
-
-    fn highlighted(self, kind: KeyframeKind) -> Keyframe {
-        Keyframe { is_highlighted: true, ..self.with_major_importance(kind) }
     }
 }

@@ -1,9 +1,14 @@
-//! An 8- to 14-second animation of a run: its keyframes, captions and playback timing.
+//! The animation of a run: its keyframes, captions and playback timing. It lasts as long as its
+//! captions take to read.
 //!
-//! `keyframes` selects keyframes from the run's annotated events, and `timing` schedules them.
+//! `keyframes` selects keyframes from the run's annotated events, and `timing` schedules them. A
+//! caption states a result, so it appears with that result, and stays during the movement toward the
+//! next one.
 
 mod keyframes;
 mod timing;
+
+use std::ops::Range;
 
 pub(super) use keyframes::select_keyframes;
 use locksim_analysis::Run;
@@ -12,6 +17,7 @@ use locksim_model::{ClientId, Time};
 use locksim_params::QuizSubject;
 
 use super::axis::TimeAxis;
+use super::clock::{Clock, Still};
 use super::geometry::Within as _;
 
 /// An event that the animation of a run stops at and describes with a caption.
@@ -23,8 +29,6 @@ pub struct Keyframe {
     pub kind: KeyframeKind,
     /// The caption shown after the event.
     pub caption: String,
-    /// The caption shown while a write is in flight, if its flight is long enough to read one.
-    pub in_flight_caption: Option<String>,
     /// The client involved, if any.
     pub client: Option<ClientId>,
     /// The index of the event, if the caption is about one.
@@ -40,21 +44,14 @@ pub struct Keyframe {
     /// The keyframe's importance. If the animation is too long, the least important keyframes are
     /// dropped.
     importance: Importance,
-    /// Whether playback stays on this keyframe longer than usual.
-    is_highlighted: bool,
     /// Whether a client acquires the lock because the previous holder lost it.
     follows_lock_loss: bool,
-    /// The minimum time to show the caption, in milliseconds.
-    min_caption_ms: f64,
-    /// The playback time at which the keyframe starts, in milliseconds.
+    /// The playback time at which the movement toward the event starts, in milliseconds.
     start_ms: f64,
     /// The time spent moving the playhead to the event, in milliseconds.
     advance_ms: f64,
     /// The time spent animating the message, in milliseconds.
     flight_ms: f64,
-    /// The time spent standing still afterward, so that the user can read the caption, in
-    /// milliseconds.
-    dwell_ms: f64,
     /// The simulation time from which the playhead starts moving toward the event.
     advance_from: Time,
 }
@@ -108,7 +105,7 @@ pub struct InFlightMessage {
 pub struct Playhead {
     /// How far the run has come. An event is pending while the captions rest on a keyframe.
     pub now: Moment,
-    /// The index of the current keyframe.
+    /// The index of the keyframe whose caption is shown.
     pub keyframe: usize,
     /// The current caption.
     pub caption: String,
@@ -164,8 +161,15 @@ pub struct Story {
 /// The duration of a flight that no keyframe times, in milliseconds.
 pub const FLIGHT_MS: f64 = 550.0;
 
-/// The duration of the visual effect for a lost or rejected write, in milliseconds.
-const IMPACT_MS: f64 = 720.0;
+/// The time after an event in which its visual effects end, such as the impact of a lost write, in
+/// milliseconds.
+const SETTLE_MS: f64 = 720.0;
+
+/// The time in which the playhead moves from the last keyframe to the end, in milliseconds.
+const OUTRO_MS: f64 = 600.0;
+
+/// The precision of [`Story::ms_to_reach`], in milliseconds.
+const SEARCH_STEP_MS: f64 = 20.0;
 
 impl Story {
     /// Selects and schedules the keyframes of a run.
@@ -178,23 +182,24 @@ impl Story {
     /// The playhead's position is interpolated in pixels rather than in simulation time, so that it
     /// does not slow down at an axis break.
     pub fn playhead_at(&self, elapsed_ms: f64, axis: &TimeAxis) -> Playhead {
-        let index = self.keyframe_at(elapsed_ms);
+        let has_started = |keyframe: &Keyframe| keyframe.start_ms <= elapsed_ms;
+        let index = self.keyframes.iter().rposition(has_started).unwrap_or(0);
         let keyframe = &self.keyframes[index];
         let offset_ms = elapsed_ms - keyframe.start_ms;
         let between = |from: Time, to: Time, progress: f64| {
             let (from, to) = (axis.x(from), axis.x(to));
             axis.time(from + (to - from) * progress)
         };
-        let at = |now: Time, caption: &str| Playhead {
-            keyframe: index,
+        let shown = self.keyframe_at(elapsed_ms);
+        let at = |now: Time| Playhead {
+            keyframe: shown,
             is_intro: keyframe.kind == KeyframeKind::Intro,
-            ..Playhead::new(now, caption.into())
+            describes_loss: self.keyframes[shown].kind == KeyframeKind::Loss,
+            ..Playhead::new(now, self.keyframes[shown].caption.clone())
         };
-        // A caption states a result, so the previous one stays until that result is visible.
-        let previous = &self.keyframes[index.saturating_sub(1)].caption;
         if offset_ms < keyframe.advance_ms {
             let progress = ease(offset_ms / keyframe.advance_ms);
-            return at(between(keyframe.advance_from, keyframe.from, progress), previous);
+            return at(between(keyframe.advance_from, keyframe.from, progress));
         }
         let offset_ms = offset_ms - keyframe.advance_ms;
         if offset_ms < keyframe.flight_ms
@@ -203,73 +208,79 @@ impl Story {
             let progress = offset_ms / keyframe.flight_ms;
             let progress =
                 if keyframe.is_loss_or_rejection() { progress * progress } else { ease(progress) };
-            let caption = match &keyframe.in_flight_caption {
-                Some(caption) => caption,
-                // A grant takes effect when it is sent, and a write when it arrives.
-                None if message.is_grant => &keyframe.caption,
-                None => previous,
-            };
             let message = Some((message.clone(), progress));
-            return Playhead { message, ..at(keyframe.from.max(keyframe.advance_from), caption) };
+            return Playhead { message, ..at(keyframe.from.max(keyframe.advance_from)) };
         }
         let offset_ms = offset_ms - keyframe.flight_ms;
-        let is_last = index + 1 == self.keyframes.len();
         let outro_progress =
-            if is_last { ease(((offset_ms - 350.0) / 600.0).within(0.0, 1.0)) } else { 0.0 };
+            ease((1.0 - (self.duration_ms - elapsed_ms) / OUTRO_MS).within(0.0, 1.0));
         let impact_progress =
-            if keyframe.is_loss_or_rejection() { (offset_ms / IMPACT_MS).min(1.0) } else { 1.0 };
+            if keyframe.is_loss_or_rejection() { (offset_ms / SETTLE_MS).min(1.0) } else { 1.0 };
         let next_event = self.keyframes.get(index + 1).and_then(|next| next.event);
         let pending_event =
             keyframe.pending_event.or(next_event.filter(|_| next_event > keyframe.event));
         let time = between(keyframe.to.max(keyframe.advance_from), axis.end(), outro_progress);
-        Playhead {
-            now: Moment { at: time, pending_event },
-            describes_loss: keyframe.kind == KeyframeKind::Loss,
-            impact_progress,
-            ..at(time, &keyframe.caption)
-        }
+        Playhead { now: Moment { at: time, pending_event }, impact_progress, ..at(time) }
     }
 
-    /// Returns the playback time at which keyframe `index` is fully shown, in milliseconds.
-    pub fn keyframe_shown_ms(&self, index: usize) -> f64 {
-        let is_last = index + 1 >= self.keyframes.len();
-        self.keyframes.get(index).map_or(self.duration_ms, |keyframe| {
-            let shown =
-                if is_last { keyframe.dwell_ms.min(340.0) } else { keyframe.dwell_ms * 0.99 };
-            keyframe.start_ms + keyframe.advance_ms + keyframe.flight_ms + shown
-        })
+    /// Returns the index of the keyframe whose caption is shown after `elapsed_ms`.
+    pub fn keyframe_at(&self, elapsed_ms: f64) -> usize {
+        self.keyframes.iter().rposition(|keyframe| keyframe.caption_ms() <= elapsed_ms).unwrap_or(0)
     }
 
-    /// Returns the index of the first keyframe whose caption does not appear in `earlier`. If there
-    /// is none, returns the index of the keyframe after the intro.
-    pub fn first_new_keyframe(&self, earlier: &Story) -> usize {
+    /// Returns the clock that plays the positions from `from_ms` to `limit_ms`, and shows each of
+    /// their captions in full. The first has already been on screen for `shown_ms`.
+    pub fn clock(&self, from_ms: f64, shown_ms: f64, limit_ms: f64) -> Clock {
+        let still = |keyframe: &Keyframe| Still {
+            from_ms: keyframe.caption_ms(),
+            position_ms: keyframe.still_ms(),
+        };
+        let first = &self.keyframes[self.keyframe_at(from_ms)];
+        let hidden = self.keyframes.get(self.keyframe_at(limit_ms) + 1);
+        let now_ms = from_ms.min(first.caption_ms() + shown_ms);
+        let end_ms = hidden.map_or(self.duration_ms, Keyframe::caption_ms);
+        Clock::new(self.keyframes.iter().map(still).collect(), now_ms..end_ms, from_ms..limit_ms)
+    }
+
+    /// Returns the positions from the start of the movement toward the next caption to where it
+    /// waits with that caption, or `None` if there is none after `from_ms` and up to `limit_ms`.
+    pub fn next_movement(&self, from_ms: f64, limit_ms: f64) -> Option<Range<f64>> {
+        let next = self.keyframes.get(self.keyframe_at(from_ms) + 1)?;
+        (next.caption_ms() <= limit_ms)
+            .then(|| from_ms.max(next.start_ms)..next.still_ms().min(limit_ms))
+    }
+
+    /// Returns the index of the keyframe before the first whose caption `earlier` does not have, or
+    /// that of the intro.
+    pub fn before_first_new(&self, earlier: &Story) -> usize {
         let is_new = |keyframe: &Keyframe| {
             earlier.keyframes.iter().all(|known| known.caption != keyframe.caption)
         };
-        let first = self.keyframes.iter().position(is_new);
-        first.unwrap_or(1).min(self.keyframes.len() - 1)
+        self.keyframes.iter().skip(1).position(is_new).unwrap_or(0)
     }
 
-    /// Returns the playback time of the first lost or rejected write in milliseconds, or 0 if there
-    /// is none.
-    pub fn decisive_keyframe_ms(&self) -> f64 {
-        let decisive =
-            self.keyframes.iter().skip(2).find(|keyframe| keyframe.is_loss_or_rejection());
-        decisive.map_or(0.0, |keyframe| keyframe.start_ms)
+    /// Returns the index of the keyframe before the first lost or rejected write, or that of the intro.
+    pub fn before_decisive_write(&self) -> usize {
+        self.keyframes.iter().skip(1).position(Keyframe::is_loss_or_rejection).unwrap_or(0)
     }
 
-    /// Returns the playback time of the first fault in milliseconds, or 0 if there is none.
-    pub fn first_fault_ms(&self) -> f64 {
-        let fault = self.keyframes.iter().find(|keyframe| keyframe.kind == KeyframeKind::Fault);
-        fault.map_or(0.0, |keyframe| keyframe.start_ms)
+    /// Returns the index of the keyframe of the first fault, or that of the intro.
+    pub fn first_fault(&self) -> usize {
+        self.keyframes.iter().position(|keyframe| keyframe.kind == KeyframeKind::Fault).unwrap_or(0)
     }
 
-    /// Returns the playback time just before the first lease expires, in milliseconds, or else that
-    /// of the first fault.
-    pub fn before_expiry_ms(&self) -> f64 {
-        let expiry =
-            self.keyframes.iter().find(|keyframe| keyframe.kind == KeyframeKind::LeaseExpiry);
-        expiry.map_or_else(|| self.first_fault_ms(), |keyframe| keyframe.start_ms)
+    /// Returns the index of the keyframe before the first lease expires, or else that of the first fault.
+    pub fn before_expiry(&self) -> usize {
+        let is_expiry = |keyframe: &Keyframe| keyframe.kind == KeyframeKind::LeaseExpiry;
+        self.keyframes.iter().skip(1).position(is_expiry).unwrap_or_else(|| self.first_fault())
+    }
+
+    /// Returns the index of the first keyframe at or after `at`, or else that of the last.
+    pub fn first_from(&self, at: Time) -> usize {
+        self.keyframes
+            .iter()
+            .position(|keyframe| keyframe.at >= at)
+            .unwrap_or(self.keyframes.len() - 1)
     }
 
     /// Returns the playback time at which the animation reaches a moment, in milliseconds.
@@ -280,31 +291,39 @@ impl Story {
                 || now.at == at && now.pending_event.is_some() && now.pending_event < pending_event
         };
         let mut elapsed_ms = 0.0;
-        while elapsed_ms < self.duration_ms - 20.0 && is_early(self.playhead_at(elapsed_ms, axis)) {
-            elapsed_ms += 20.0;
+        while elapsed_ms < self.duration_ms - SEARCH_STEP_MS
+            && is_early(self.playhead_at(elapsed_ms, axis))
+        {
+            elapsed_ms += SEARCH_STEP_MS;
         }
         (elapsed_ms + 1.0).min(self.duration_ms - 1.0)
     }
 
-    /// Returns how long the animation can play without revealing any event at or after simulation
-    /// time `at`, in milliseconds.
+    /// Returns the last position that reveals no event at or after simulation time `at`, in
+    /// milliseconds.
     pub fn ms_before_reveal(&self, at: Time, axis: &TimeAxis) -> f64 {
         let first = self.keyframes.iter().skip(1).find(|keyframe| keyframe.at >= at);
-        first
-            .map_or(self.duration_ms, |keyframe| keyframe.start_ms + keyframe.advance_ms)
-            .min(self.ms_to_reach(at, axis))
-    }
-
-    /// Returns the index of the keyframe that is playing after `elapsed_ms`.
-    pub fn keyframe_at(&self, elapsed_ms: f64) -> usize {
-        self.keyframes.iter().rposition(|keyframe| keyframe.start_ms <= elapsed_ms).unwrap_or(0)
+        let arrival_ms = first.map_or(self.duration_ms, |first| first.start_ms + first.advance_ms);
+        (arrival_ms.min(self.ms_to_reach(at, axis) - SEARCH_STEP_MS) - 1.0).max(0.0)
     }
 }
 
 impl Keyframe {
-    /// Returns the playback time at which the keyframe starts, in milliseconds.
-    pub fn start_ms(&self) -> f64 {
-        self.start_ms
+    /// Returns the playback time at which the caption appears, in milliseconds.
+    pub fn caption_ms(&self) -> f64 {
+        self.start_ms + self.lead_ms()
+    }
+
+    /// Returns the playback time from which nothing moves, in milliseconds.
+    pub fn still_ms(&self) -> f64 {
+        self.start_ms + self.advance_ms + self.flight_ms + SETTLE_MS
+    }
+
+    /// Returns how long the movement takes until the result is visible, in milliseconds. A grant
+    /// takes effect when it is sent, and a write when it arrives.
+    fn lead_ms(&self) -> f64 {
+        let is_grant = self.message.as_ref().is_some_and(|message| message.is_grant);
+        self.advance_ms + if is_grant { 0.0 } else { self.flight_ms }
     }
 
     /// Returns whether the keyframe shows a lost update, a duplicate email or a rejected write.

@@ -3,46 +3,33 @@
 use locksim_analysis::Run;
 use locksim_model::{ClientId, Time};
 
-use super::{Importance, Keyframe, KeyframeKind, Story};
+use super::{Importance, Keyframe, KeyframeKind, OUTRO_MS, Story};
 use crate::diagram::axis::TimeAxis;
-use crate::diagram::geometry::Within as _;
+use crate::diagram::clock::reading_ms;
 use crate::text::uneventful_tenures_caption;
 
-/// The minimum duration of an animation, in milliseconds.
-const MIN_DURATION_MS: f64 = 8_000.0;
-/// The maximum duration of an animation, in milliseconds.
-const MAX_DURATION_MS: f64 = 14_000.0;
-/// Keyframes are merged or dropped if the animation would take longer than this many milliseconds
-/// at normal speed.
-const PRUNE_THRESHOLD_MS: f64 = 16_500.0;
-/// The factor by which an animation can be sped up before major keyframes are dropped too.
-const MAX_SPEEDUP: f64 = 3.0;
+/// The number of keyframes above which tenures are merged, and all but major keyframes may be dropped.
+const LONG_STORY: usize = 12;
+/// The number of keyframes above which major ones are dropped too, if their kind repeats.
+const VERY_LONG_STORY: usize = 20;
 /// The width of the reference axis used to measure distances between keyframes, in pixels.
 const AXIS_WIDTH: f64 = 1_000.0;
 
-/// Schedules keyframes for playback. If the animation is too long, less important keyframes are
-/// merged or dropped.
+/// Schedules keyframes for playback, after merging or dropping those that are too many.
 pub fn schedule(run: &Run, mut keyframes: Vec<Keyframe>) -> Story {
-    let axis = TimeAxis::new(&[run], AXIS_WIDTH);
-    let mut total_ms = assign_times(&mut keyframes, &axis);
-    if total_ms > PRUNE_THRESHOLD_MS {
+    if keyframes.len() > LONG_STORY {
         merge_tenures(&mut keyframes);
-        total_ms = assign_times(&mut keyframes, &axis);
-        while let Some(index) = least_important(&keyframes, total_ms) {
-            keyframes.remove(index);
-            total_ms = assign_times(&mut keyframes, &axis);
-        }
     }
-    scale_to_fit(&mut keyframes, total_ms);
-    let duration_ms = keyframes.last().map_or(0.0, |keyframe| {
-        keyframe.start_ms + keyframe.advance_ms + keyframe.flight_ms + keyframe.dwell_ms
-    });
+    while let Some(index) = least_important(&keyframes) {
+        keyframes.remove(index);
+    }
+    let duration_ms = assign_times(&mut keyframes, &TimeAxis::new(&[run], AXIS_WIDTH));
     Story { keyframes, duration_ms }
 }
 
-/// Returns the keyframe to drop from an animation of `total_ms`, if it is too long.
-fn least_important(keyframes: &[Keyframe], total_ms: f64) -> Option<usize> {
-    if total_ms <= PRUNE_THRESHOLD_MS {
+/// Returns the keyframe to drop, if there are too many.
+fn least_important(keyframes: &[Keyframe]) -> Option<usize> {
+    if keyframes.len() <= LONG_STORY {
         return None;
     }
     let droppable = [Importance::Minor, Importance::Normal].into_iter().find_map(|importance| {
@@ -50,38 +37,36 @@ fn least_important(keyframes: &[Keyframe], total_ms: f64) -> Option<usize> {
             keyframe.importance == importance && keyframe.kind != KeyframeKind::Tenure
         })
     });
-    if droppable.is_some() || total_ms <= MAX_DURATION_MS * MAX_SPEEDUP {
+    if droppable.is_some() || keyframes.len() <= VERY_LONG_STORY {
         return droppable;
     }
-    // The captions would only flash, so drop the third keyframe of any kind, unless it is last.
-    (0..keyframes.len().saturating_sub(1)).find(|&index| {
+    // The third keyframe of any kind, unless it is the last of all.
+    (0..keyframes.len() - 1).find(|&index| {
         keyframes[..index].iter().filter(|other| other.kind == keyframes[index].kind).count() >= 2
     })
 }
 
-/// Sets when each keyframe starts and how long each of its phases takes. Returns the total duration
-/// in milliseconds.
+/// Times the movement of each keyframe, so that it ends when the previous caption has been read.
+/// Returns the total duration. All times are whole milliseconds, so that sums are exact.
 fn assign_times(keyframes: &mut [Keyframe], axis: &TimeAxis) -> f64 {
-    let (mut start, mut at) = (0.0, Time::ZERO);
+    let (mut at, mut settled_ms, mut read_ms) = (Time::ZERO, 0.0, 0.0);
     for keyframe in keyframes {
         let distance = (axis.x(keyframe.from) - axis.x(at)).max(0.0) / AXIS_WIDTH;
         let min_ms = if keyframe.kind == KeyframeKind::LeaseExpiry { 300.0 } else { 160.0 };
         keyframe.advance_from = at;
-        keyframe.start_ms = start;
         keyframe.advance_ms =
-            if distance > 0.0 { min_ms + 900.0 * (distance * 2.2).min(1.0) } else { 0.0 };
+            if distance > 0.0 { min_ms + (900.0 * (distance * 2.2).min(1.0)).floor() } else { 0.0 };
         keyframe.flight_ms = match (&keyframe.message, keyframe.is_loss_or_rejection()) {
             (None, _) => 0.0,
             (Some(_), true) => 950.0,
             (Some(_), false) => 500.0,
         };
-        let characters = keyframe.caption.chars().count() as f64;
-        keyframe.dwell_ms =
-            350.0 + 13.0 * characters + if keyframe.is_highlighted { 600.0 } else { 0.0 };
-        start += keyframe.advance_ms + keyframe.flight_ms + keyframe.dwell_ms;
+        keyframe.start_ms = f64::max(settled_ms, read_ms - keyframe.lead_ms());
+        settled_ms = keyframe.still_ms() + 1.0;
+        read_ms = keyframe.caption_ms() + reading_ms(&keyframe.caption);
         at = at.max(keyframe.to);
     }
-    start
+    f64::max(settled_ms + OUTRO_MS, read_ms)
 }
 
 /// Shortens the animation by merging keyframes.
@@ -115,34 +100,4 @@ fn merge_tenures(keyframes: &mut Vec<Keyframe>) {
         }
     }
     *keyframes = merged.into_iter().map(|(keyframe, _)| keyframe).collect();
-}
-
-/// Speeds up or slows down the animation so that it lasts between `MIN_DURATION_MS` and
-/// `MAX_DURATION_MS`.
-///
-/// Each caption stays visible for at least its `min_caption_ms`. This includes the time that the
-/// playhead takes to move to the next keyframe.
-fn scale_to_fit(keyframes: &mut [Keyframe], total_ms: f64) {
-    let target_ms = total_ms.within(MIN_DURATION_MS, MAX_DURATION_MS);
-    let shortfall = |keyframes: &[Keyframe], index: usize, scale: f64| {
-        let next = keyframes.get(index + 1).map_or(0.0, |next| next.advance_ms);
-        (keyframes[index].min_caption_ms - scale * (keyframes[index].dwell_ms + next)).max(0.0)
-    };
-    let mut scale = target_ms / total_ms;
-    // The extra time that some captions need is taken from the other keyframes.
-    for _ in 0..6 {
-        let extra_ms: f64 =
-            (0..keyframes.len()).map(|index| shortfall(keyframes, index, scale)).sum();
-        scale = ((target_ms - extra_ms) / total_ms).max(0.2);
-    }
-    let extra_ms: Vec<f64> =
-        (0..keyframes.len()).map(|index| shortfall(keyframes, index, scale)).collect();
-    let mut start = 0.0;
-    for (keyframe, extra_ms) in keyframes.iter_mut().zip(extra_ms) {
-        keyframe.start_ms = start;
-        keyframe.advance_ms *= scale;
-        keyframe.flight_ms *= scale;
-        keyframe.dwell_ms = keyframe.dwell_ms * scale + extra_ms;
-        start += keyframe.advance_ms + keyframe.flight_ms + keyframe.dwell_ms;
-    }
 }

@@ -154,17 +154,10 @@ fn token_suffix(token: Option<Token>) -> String {
 /// Returns the caption shown before the first event.
 pub fn intro_caption(workload: WorkloadKind) -> &'static str {
     match workload {
-        WorkloadKind::Update => "Each client reads the file and writes one more line.",
+        WorkloadKind::Update => "Each client reads the file and adds a line.",
         WorkloadKind::Cron => "Every client schedules the job, but only one should send the email.",
-        WorkloadKind::Leader => {
-            "One client is the leader and keeps writing. Another is on standby."
-        }
+        WorkloadKind::Leader => "The leader keeps writing. Another client is on standby.",
     }
-}
-
-/// Returns the caption shown while a write that decides the outcome is in flight.
-pub fn in_flight_write_caption(client: ClientId) -> String {
-    format!("Client {client} sends its write.")
 }
 
 /// Returns one caption for clients that take turns acquiring the lock and writing, with nothing

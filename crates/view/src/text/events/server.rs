@@ -109,17 +109,16 @@ impl Narrator<'_> {
                 let effect = match displaced {
                     Some(DisplacedHolder { client, servers_left }) if is_multi_server => {
                         format!(
-                            "Without knowing it, {client} now holds {} server{}.",
-                            spell_number(servers_left),
-                            if servers_left == 1 { "" } else { "s" }
+                            ", so {client}’s key on it expires, leaving {}",
+                            spell_number(servers_left)
                         )
                     }
                     Some(DisplacedHolder { client, .. }) => {
-                        format!("Client {client} loses the lock without knowing it.")
+                        format!(", so {client} unknowingly loses the lock")
                     }
-                    None => "The lock is unaffected.".into(),
+                    None => ". The lock is unaffected".into(),
                 };
-                format!("One server’s clock jumps forward. {effect}")
+                format!("One server’s clock jumps forward{effect}.")
             }
             ServerAnnotation::ClockSlewed { .. } => {
                 "One server’s clock starts running slightly fast.".into()

@@ -205,9 +205,13 @@ impl Narrator<'_> {
             format!("{} of {} servers", spell_number(grant.server_count), spell_number(all))
         });
         match (handover, quorum) {
-            (Handover::FirstGrant, Some(quorum)) => {
-                format!("Client {id} acquires the lock on {quorum}, a majority.")
-            }
+            (Handover::FirstGrant, Some(_)) => format!(
+                "{} needs a majority of {} {} servers: {id} locks {}.",
+                self.service_text.name,
+                spell_number(all),
+                self.service_text.server_software,
+                spell_number(grant.server_count)
+            ),
             (Handover::FirstGrant, None) => {
                 match (token, self.setup.profile().lease().map(format_duration)) {
                     _ if !self.setup.profile().has_lease() => {

@@ -119,7 +119,7 @@ impl Narrator<'_> {
                     format!("Client {me} receives a copy of the file that predates that write.")
                 }
                 ReadRole::Stale(parts) if parts.is_empty() => {
-                    format!("Client {me} reads the file, which is empty.")
+                    format!("Client {me} reads the empty file.")
                 }
                 ReadRole::Stale(parts) => {
                     format!("Client {me} reads the file, which contains {}.", describe_lines(parts))

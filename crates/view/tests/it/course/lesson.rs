@@ -433,15 +433,16 @@ fn offered_durations_have_handles_for_short_pauses_jobs_and_leaders() {
 }
 
 #[test]
-fn animation_starts_at_first_difference_from_previous_run() {
+fn follow_up_starts_one_caption_before_its_first_new_one() {
     let story = |query| Story::new(&run_query(query).analyzed());
     for (before, query, expected) in [
         ("", "storage=fencing", "token 33"),
+        ("storage=fencing", "storage=fencing&retry-work=on", "A retries"),
         ("service=redlock", "service=redlock&storage=conditional", "eject"),
         ("scenario=overrun", "scenario=custom&faults=pause:A:work~4:8&client-a=works", "A reads"),
     ] {
         let (before, story) = (story(before), story(query));
-        let caption = &story.keyframes[story.first_new_keyframe(&before)].caption;
+        let caption = &story.keyframes[story.before_first_new(&before) + 1].caption;
         assert!(caption.contains(expected), "{query}: {caption}");
     }
 }
@@ -532,12 +533,9 @@ fn animation_before_quiz_does_not_reveal_hidden_events() {
         let (story, axis) = (Story::new(&run), axis(&[&run], 900.0, Layout::Wide));
         for &subject in QuizSubject::ALL {
             let from = Question::new(&run, Quiz { subject, at: None }).puzzle.hidden_from;
-            let last =
-                story.playhead_at((story.ms_before_reveal(from, &axis) - 0.01).max(0.0), &axis);
-            let mut visible = story.keyframes.iter().filter(|keyframe| keyframe.at <= from);
-            let is_known = visible.any(|it| {
-                it.caption == last.caption || it.in_flight_caption.as_ref() == Some(&last.caption)
-            });
+            let last = story.playhead_at(story.ms_before_reveal(from, &axis), &axis);
+            assert!(last.now.at < from || last.is_intro, "{}", query_string(&params));
+            let is_known = last.is_intro || story.keyframes[last.keyframe].at < from;
             assert!(is_known, "{}: {}", query_string(&params), last.caption);
         }
     }

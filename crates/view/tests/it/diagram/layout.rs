@@ -29,8 +29,9 @@ const SIZES: [(f64, Layout); 7] = [
 ];
 
 fn check_story(run: &Run, story: &Story, verdict: &Verdict) -> Result<(), String> {
-    if !(7_900.0..=14_100.0).contains(&story.duration_ms) {
-        return Err(format!("the story takes {} ms", story.duration_ms));
+    // A very long story keeps two keyframes of each of the ten kinds, and its last.
+    if story.keyframes.len() > 21 {
+        return Err(format!("the story has {} captions", story.keyframes.len()));
     }
     let long = story.keyframes.iter().find(|keyframe| keyframe.caption.chars().count() > 100);
     if let Some(keyframe) = long {
@@ -280,7 +281,7 @@ const RUNS: usize = 10_000;
 
 #[test]
 #[ignore = "slow: run by `cargo xtask test --only slow`"]
-fn random_runs_play_in_8_to_14_seconds_without_layout_defects() {
+fn random_runs_play_without_layout_defects() {
     let inputs: Vec<_> = sample(mixed_setups()).take(sweep::input_count(RUNS)).collect();
     let threads = 2;
     let check_runs = |thread: usize| {
