@@ -77,7 +77,7 @@ impl Input {
         let is_known = |key| {
             (lock.kind.reads(key) || key == &schema::WORKLOAD && read.lock.workload.repeats())
                 && !read.unknown.contains(key)
-                && !read.assumed.contains(key)
+                && !lock.is_guess(key)
         };
         let open = retain_pairs(pairs, |name| {
             !has_pair(&lock.comment, name) && !keys_in(name).keys().any(is_known)
@@ -188,6 +188,18 @@ impl Input {
         KEYS.iter().copied().filter(is_given).collect()
     }
 
+    /// Returns the settings whose values are guesses, which the user has not confirmed.
+    pub fn guesses(&self) -> KeySet {
+        let is_guess = |key: &&Key| match self.source(key) {
+            ValueSource::Assumed => true,
+            ValueSource::Read | ValueSource::Default => {
+                self.found.as_ref().is_some_and(|lock| lock.is_guess(key))
+            }
+            ValueSource::Stated | ValueSource::Unknown => false,
+        };
+        KEYS.iter().copied().filter(is_guess).collect()
+    }
+
     /// Returns the command line that makes the same check, with `FILE` in place of the text. It
     /// overrides nothing in that file, so that it cannot pass for settings that the file lacks.
     pub fn command(&self) -> String {
@@ -239,9 +251,10 @@ impl Input {
 }
 
 /// Returns a notice if `query` has another duration for `key` than the text of `lock`. A comment may
-/// correct anything else, because the reader can only infer that.
+/// correct anything else, because the reader can only infer that, and so may it a flag's default.
 fn contradiction(lock: &FoundLock, query: &CheckQuery, key: &'static Key) -> Option<Notice> {
-    let reading = lock.reading(key).filter(|reading| reading.file.is_none())?;
+    let reading =
+        lock.reading(key).filter(|reading| reading.file.is_none() && !reading.is_flag_default)?;
     let stated = query.lock.get(key);
     // A duration beyond the model's range can be checked as a shorter one, but not as a longer one.
     let shorter = reading.unsupported.filter(|read| Some(*read) < stated.duration());

@@ -66,7 +66,7 @@ enum Command {
     /// Finds the locks in source or configuration files, says where they break, and proposes
     /// durations. A comment above a lock states its requirements: `// locksim: work=45s wait=2m`.
     /// Exits with status 1 if there are errors, or else with 2 if the input is invalid, has no lock,
-    /// or states a requirement that could not be checked.
+    /// or states a requirement that could not be checked or is met only with a guessed setting.
     #[command(after_help = EXAMPLES)]
     Check(check::CheckArgs),
     /// Print a lock’s worst-case pause tolerance, outage tolerance and failover time.

@@ -54,6 +54,7 @@ fn affected_by(feature: Unmodeled) -> &'static [Requirement] {
         | Unmodeled::OwnClient
         | Unmodeled::Timeouts
         | Unmodeled::RenewalOptions
+        | Unmodeled::OtherDcs
         | Unmodeled::Failsafe => &[Outage],
         Unmodeled::SessionStore => &[Pause, Outage, FailoverTime, Partition],
         Unmodeled::Backoff => &[Attempts],

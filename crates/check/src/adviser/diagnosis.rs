@@ -179,12 +179,33 @@ impl Diagnosis {
 
     /// Returns the assumed settings on which the result for `requirement` depends.
     pub fn assumed_settings(&self, requirement: Requirement) -> impl Iterator<Item = &'static Key> {
-        let query = &self.query;
-        query.assumed.keys().filter(move |key| {
-            let is_unrelated = *key == &schema::LEASE
-                && matches!(requirement, Requirement::Attempts | Requirement::Skew);
-            (key.is_relevant)(&query.lock) && !is_unrelated && depends_on(query, requirement, key)
-        })
+        self.query.assumed.keys().filter(move |key| self.depends_on(requirement, key))
+    }
+
+    /// Returns those of `guesses` without which a stated requirement is not known to be met. A leader
+    /// that meets one must also step down in time.
+    pub fn unconfirmed(&self, guesses: KeySet) -> KeySet {
+        let met = self.measurements.iter().filter(|(_, measurement)| !measurement.fails());
+        let has_requirement = met.clone().any(|entry| self.is_stated(entry.0));
+        let relies_on = |requirement, key| {
+            let is_renewed_work = requirement == Requirement::Work
+                && self.query.run().setup().has_renewals()
+                && [&schema::LEASE, &schema::RENEW_THRESHOLD].contains(&key);
+            (self.is_stated(requirement)
+                || has_requirement && requirement == Requirement::Partition)
+                && self.depends_on(requirement, key)
+                && !is_renewed_work
+                && self.fails_if_switched(requirement, key) != Some(false)
+        };
+        guesses.keys().filter(|key| met.clone().any(|entry| relies_on(entry.0, *key))).collect()
+    }
+
+    fn depends_on(&self, requirement: Requirement, key: &Key) -> bool {
+        let is_unrelated = key == &schema::LEASE
+            && matches!(requirement, Requirement::Attempts | Requirement::Skew);
+        (key.is_relevant)(&self.query.lock)
+            && !is_unrelated
+            && depends_on(&self.query, requirement, key)
     }
 
     /// Returns a run in which the work or a pause clearly exceeds its limit.
@@ -332,7 +353,7 @@ impl Diagnosis {
                 self.assumed_settings(requirement).all(|key| key == &schema::INTERVAL)
             } else {
                 self.assumed_settings(requirement)
-                    .all(|key| self.fails_either_way(requirement, key))
+                    .all(|key| self.fails_if_switched(requirement, key) == Some(true))
             };
             Some(Finding {
                 id,
@@ -346,11 +367,11 @@ impl Diagnosis {
         findings.chain(has_zero.then(|| Finding::new(FindingId::InvalidSettings, None))).collect()
     }
 
-    /// Returns whether `key` is a switch, and `requirement` is missed with its other value too.
-    fn fails_either_way(&self, requirement: Requirement, key: &'static Key) -> bool {
-        let Value::Switch(is_on) = self.query.lock.get(key) else { return false };
+    /// Returns whether `requirement` is missed with the other value of `key`, if that is a switch.
+    fn fails_if_switched(&self, requirement: Requirement, key: &'static Key) -> Option<bool> {
+        let Value::Switch(is_on) = self.query.lock.get(key) else { return None };
         let other = self.query.with_value(key, Value::Switch(!is_on));
-        self.required.measure(requirement, &other.run()).fails()
+        Some(self.required.measure(requirement, &other.run()).fails())
     }
 
     /// Returns the error for a failed requirement, or `None` if it merely follows from another.

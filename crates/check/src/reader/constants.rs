@@ -8,16 +8,26 @@ use super::source::{Kind, Source, Tokens};
 /// The largest number of tokens in the modifiers and the type before a declared name.
 const MAX_MODIFIERS: usize = 12;
 
+/// Where a value in a text comes from, from the most to the least certain.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum Origin {
+    /// The text alone determines the value.
+    Literal,
+    /// The value is the default of a flag, which a deployment may override.
+    FlagDefault,
+    /// The value applies only if no caller, property or environment variable sets another.
+    Fallback,
+}
+
 /// What a text says about the value of a name.
 pub enum Definition {
-    /// The name always has the value of this expression.
-    Constant {
+    /// The text gives the name no other value than that of this expression.
+    Value {
         value: Tokens,
+        origin: Origin,
         /// Whether anything else depends on that value, so that an edit must leave it alone.
         is_shared: bool,
     },
-    /// The name has the value of this expression unless a caller or a property overrides it.
-    Fallback(Tokens),
     /// The name can have different values.
     Variable,
     /// The text does not assign the name.
@@ -70,15 +80,19 @@ pub fn definition(source: &Source, qualifier: Qualifier, used_at: usize) -> Defi
         // Two declarations are two variables.
         [(at, Role::Assignment(_))] if is_declared && declares(source, *at) => Definition::Variable,
         [(at, Role::Assignment(value))] if is_visible(source, *at, qualifier, used_at) => {
-            match is_overridable(source, *at) {
-                true => Definition::Fallback(value.clone()),
-                false => Definition::Constant {
-                    value: value.clone(),
-                    is_shared: is_shared || is_exported(source, *at),
-                },
-            }
+            let origin = if is_overridable(source, *at) {
+                Origin::Fallback
+            } else if binds_flag(source, *at) {
+                Origin::FlagDefault
+            } else {
+                Origin::Literal
+            };
+            let is_shared = is_shared || is_exported(source, *at);
+            Definition::Value { value: value.clone(), origin, is_shared }
         }
-        [(_, Role::Input(Some(value)))] => Definition::Fallback(value.clone()),
+        [(_, Role::Input(Some(value)))] => {
+            Definition::Value { value: value.clone(), origin: Origin::Fallback, is_shared }
+        }
         _ => Definition::Variable,
     }
 }
@@ -88,6 +102,12 @@ pub fn definition(source: &Source, qualifier: Qualifier, used_at: usize) -> Defi
 pub fn is_redeclared(source: &Source, name: &str, between: Tokens) -> bool {
     let mut others = source.occurrences(name).iter().filter(|at| between.contains(at));
     others.any(|at| matches!(role(source, *at), Role::Input(_)))
+}
+
+/// Returns whether a Go flag is bound to the name, as in `flag.DurationVar(&name, …)`.
+fn binds_flag(source: &Source, name: usize) -> bool {
+    (source.before(name, 2), source.before(name, 1)) == ("(", "&")
+        && source.before(name, 3).ends_with("Var")
 }
 
 /// Returns whether a declaration is meant for other files too.
@@ -216,15 +236,10 @@ fn role(source: &Source, at: usize) -> Role {
         source.parent(at).filter(|it| source.at(*it) == "(" && !source.is_declaration_group(*it));
     let value = assigned_value(source, at);
     match call {
-        // This binds a Go flag to the variable.
-        Some(open)
-            if previous == "&" && at == open + 2 && source.before(open, 1).ends_with("Var") =>
-        {
-            match &source.split(open)[..] {
-                [_, _, default, _] => Role::Assignment(default.clone()),
-                _ => Role::Mutation,
-            }
-        }
+        Some(open) if binds_flag(source, at) => match &source.split(open)[..] {
+            [_, _, default, _] => Role::Assignment(default.clone()),
+            _ => Role::Mutation,
+        },
         Some(_) if previous == "&" => Role::Mutation,
         Some(open) if is_parameter_list(source, open) && previous != "=" => {
             Role::Input(value.or_else(|| injected_value(source, at)))

@@ -17,7 +17,8 @@ pub const COMMENT_MARKER: &str = "locksim:";
 /// The locks that are recognized but not modeled. Each row has the name of a call, lowercase code
 /// that the text must contain too, and a description.
 const OTHER_LOCKS: &[[&str; 3]] = &[
-    ["lock", "cache::lock(", "Laravel’s Cache::lock()"],
+    ["Cache::lock", "", "Laravel’s Cache::lock()"],
+    ["Cache::withoutOverlapping", "", "Laravel’s Cache::withoutOverlapping()"],
     ["WithoutOverlapping", "", "Laravel’s WithoutOverlapping middleware"],
     ["onOneServer", "", "onOneServer() without withoutOverlapping(), whose runs can overlap"],
     ["InterProcessSemaphoreMutex", "", "Curator’s InterProcessSemaphoreMutex"],

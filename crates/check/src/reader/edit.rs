@@ -7,6 +7,7 @@
 use locksim_params::library::syntax::{Reach, ValueSyntax};
 use locksim_params::{Key, Params, Value, schema};
 
+use super::constants::Origin;
 use super::evaluate::parse_number;
 use super::lock::FoundLock;
 use super::scan::Scan;
@@ -99,7 +100,10 @@ impl Editor<'_, '_> {
         let claims = self.scan.claims(self.lock.ordinal, self.key);
         let [(occurrence, _)] = claims[..] else { return None };
         let current = interpret(source, occurrence)?;
-        let at = current.expression.filter(|expression| !expression.is_fallback)?.literal?;
+        let at = current
+            .expression
+            .filter(|expression| expression.origin != Origin::Fallback)?
+            .literal?;
         self.may_change(occurrence, current.value.seconds()).then_some(())?;
         let (old, value) = (source.at(at), self.proposed.get(self.key));
         // Keep the quotes of a string, and the type suffix of a number.

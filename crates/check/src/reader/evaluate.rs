@@ -6,7 +6,7 @@ use std::cell::Cell;
 use jiff::{Span, SpanRelativeTo};
 use locksim_params::library::syntax::Dialect;
 
-use super::constants::{Definition, OWN, Qualifier, definition};
+use super::constants::{Definition, OWN, Origin, Qualifier, definition};
 use super::source::{Kind, Source, Tokens, unquote};
 
 /// The number of tokens that one evaluation may visit. It stops cycles among constants.
@@ -32,8 +32,8 @@ pub enum Scalar<'a> {
 #[derive(Clone, Debug)]
 pub struct Evaluated<'a> {
     pub value: Scalar<'a>,
-    /// Whether the value applies only if a placeholder or an environment variable is not set.
-    pub is_fallback: bool,
+    /// The most uncertain origin of any part of the expression.
+    pub origin: Origin,
     /// The token of the only literal in the expression, if the value is that literal with at most
     /// a unit, and nothing else depends on it.
     pub literal: Option<usize>,
@@ -41,7 +41,12 @@ pub struct Evaluated<'a> {
 
 impl<'a> Evaluated<'a> {
     fn new(value: Scalar<'a>) -> Evaluated<'a> {
-        Evaluated { value, is_fallback: false, literal: None }
+        Evaluated { value, origin: Origin::Literal, literal: None }
+    }
+
+    /// Returns the value after it has passed through something that has this `origin`.
+    fn through(self, origin: Origin) -> Evaluated<'a> {
+        Evaluated { origin: self.origin.max(origin), ..self }
     }
 }
 
@@ -108,8 +113,7 @@ impl<'a> Evaluator<'_, 'a> {
         let (source, inner) = (self.source, Evaluator { depth: self.depth + 1, ..self });
         self.spend(tokens.len()).filter(|()| !tokens.is_empty())?;
         if let Some(fallback) = placeholder_fallback(unquote(source.slice(&tokens))) {
-            let value = Evaluated::new(Scalar::Text(fallback));
-            return Some(Evaluated { is_fallback: true, ..value });
+            return Some(Evaluated::new(Scalar::Text(fallback)).through(Origin::Fallback));
         }
         if source.at(tokens.start) == "func" {
             return inner.pointer_closure(tokens);
@@ -134,7 +138,7 @@ impl<'a> Evaluator<'_, 'a> {
         if matches!(symbol, "??" | "||" | "or") {
             let is_set = |left: &Evaluated| matches!(left.value, Number(number) if number != 0.0);
             let left = self.expression(tokens.start..operator).filter(is_set);
-            return left.or(Some(Evaluated { is_fallback: true, ..right }));
+            return left.or(Some(right.through(Origin::Fallback)));
         }
         let left = self.expression(tokens.start..operator)?;
         let value = match (left.value, symbol, right.value) {
@@ -156,8 +160,7 @@ impl<'a> Evaluator<'_, 'a> {
             (_, "*", Number(_)) if is_unit(tokens.start..operator) => right.literal,
             _ => None,
         };
-        let is_fallback = left.is_fallback || right.is_fallback;
-        Some(Evaluated { value, is_fallback, literal })
+        Some(Evaluated { value, origin: left.origin.max(right.origin), literal })
     }
 
     fn unary(self, tokens: Tokens) -> Option<Evaluated<'a>> {
@@ -168,8 +171,8 @@ impl<'a> Evaluator<'_, 'a> {
         match source.at(start) {
             _ if is_cast => self.integer(self.expression(start + 3..tokens.end)?),
             "-" => match self.expression(start + 1..tokens.end)? {
-                Evaluated { value: Scalar::Number(number), is_fallback, .. } => {
-                    Some(Evaluated { is_fallback, ..Evaluated::new(Scalar::Number(-number)) })
+                Evaluated { value: Scalar::Number(number), origin, .. } => {
+                    Some(Evaluated::new(Scalar::Number(-number)).through(origin))
                 }
                 _ => None,
             },
@@ -250,10 +253,10 @@ impl<'a> Evaluator<'_, 'a> {
                 scaled(&keyword(it).1, unit_seconds(keyword(it).0)?, Scalar::Duration)
             }
             ("os.getenv" | "os.environ.get" | "env", [_, fallback]) => {
-                Some(Evaluated { is_fallback: true, ..self.expression(fallback.clone())? })
+                Some(self.expression(fallback.clone())?.through(Origin::Fallback))
             }
             ("flag.Duration" | "flag.Int" | "flag.Bool" | "pflag.Duration", [_, default, _]) => {
-                self.expression(default.clone())
+                Some(self.expression(default.clone())?.through(Origin::FlagDefault))
             }
             (_, [it]) if let Some(unit) = callee.strip_prefix("Duration.of") => {
                 scaled(it, unit_seconds(unit)?, Scalar::Duration)
@@ -300,12 +303,9 @@ impl<'a> Evaluator<'_, 'a> {
         let name = source.at(tokens.end - 1);
         self.spend(source.occurrences(name).len())?;
         match definition(source, qualifier, tokens.end - 1) {
-            Definition::Constant { value, is_shared: false } => self.expression(value),
-            Definition::Constant { value, is_shared: true } => {
-                Some(Evaluated { literal: None, ..self.expression(value)? })
-            }
-            Definition::Fallback(value) => {
-                Some(Evaluated { is_fallback: true, ..self.expression(value)? })
+            Definition::Value { value, origin, is_shared } => {
+                let value = self.expression(value)?.through(origin);
+                Some(Evaluated { literal: value.literal.filter(|_| !is_shared), ..value })
             }
             // This is a statically imported `TimeUnit`.
             Definition::Missing

@@ -121,6 +121,8 @@ pub struct Reading {
     pub key: Option<&'static Key>,
     /// The value as it is written in a URL, or `None` if it is unknown.
     pub value: Option<String>,
+    /// Whether the value is the default of a flag, which a deployment may override.
+    pub is_flag_default: bool,
     /// The value that applies if the option's placeholder is not set.
     pub fallback: Option<String>,
     /// The option's duration, if the model does not support it.
@@ -146,6 +148,7 @@ impl Reading {
             name: option.name,
             key: option.key,
             value: None,
+            is_flag_default: false,
             fallback: None,
             unsupported: None,
             longest_gap: None,
@@ -198,6 +201,19 @@ impl FoundLock {
     /// Returns the lock's settings, without any requirements.
     pub fn query(&self) -> CheckQuery {
         CheckQuery::parse(&self.query_string(KeySet::default())).0
+    }
+
+    /// Returns whether a file that we cannot see may decide the setting `key`, although it has a value.
+    pub fn is_guess(&self, key: &Key) -> bool {
+        let syntax = self.kind.syntax;
+        let is_client_setting = syntax.can_assume(key)
+            && syntax
+                .all_options()
+                .any(|option| option.key == Some(key) && option.reach == Reach::AllLocks);
+        match self.reading(key) {
+            Some(reading) => reading.is_flag_default || is_client_setting && reading.file.is_some(),
+            None => self.assumed.contains(key) || is_client_setting && !self.has_client,
+        }
     }
 
     /// Marks as unknown each value that the model would replace with another.

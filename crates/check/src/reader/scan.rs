@@ -2,9 +2,9 @@
 
 use locksim_model::Duration;
 use locksim_params::library::syntax::{ConfigSyntax, Dialect, Reach, Unmodeled, ValueSyntax};
-use locksim_params::{Key, Value, schema};
+use locksim_params::{Key, Keyword as _, Value, schema};
 
-use super::constants::is_redeclared;
+use super::constants::{Origin, is_redeclared};
 use super::evaluate::evaluate;
 use super::lock::{FoundLock, LockKind, Reading, Role};
 use super::sites::{LockSite, Occurrence, declarations, find_locks, find_options};
@@ -147,6 +147,12 @@ impl<'a> Scan<'a> {
             let is_pasted = self.source.at(site.scope.start).eq_ignore_ascii_case("set");
             return !(is_pasted || names_lock(self.source.slice(&site.scope)));
         }
+        if let (Some(library), usual @ [_, ..]) =
+            (self.kind.library, self.kind.syntax.usual_receivers)
+        {
+            return !usual.contains(&self.source.before(site.name, 2))
+                && !self.source.mentions(&[library.spec().service.keyword()]);
+        }
         let Some(call) = site.call.as_ref().filter(|_| self.kind.library.is_none()) else {
             return !self.names_package()
                 && (site.call.is_none() || self.source.dialect == Dialect::Go);
@@ -263,7 +269,8 @@ impl<'a> Scan<'a> {
             };
             return [unknown(option.key, remark)].into_iter().chain(implied).collect();
         };
-        let is_fallback = interpreted.expression.is_some_and(|it| it.is_fallback);
+        let origin = interpreted.origin();
+        let is_fallback = origin == Origin::Fallback;
         if let Some(unset) =
             option.if_unset.filter(|_| interpreted.value == OptionValue::Unset && !is_fallback)
         {
@@ -280,6 +287,7 @@ impl<'a> Scan<'a> {
             Ok((value, remark)) => Reading {
                 value: Some(value),
                 longest_gap: interpreted.value.longest_gap(),
+                is_flag_default: origin == Origin::FlagDefault,
                 adds,
                 ..unknown(option.key, remark)
             },
@@ -321,9 +329,7 @@ impl<'a> Scan<'a> {
         let source = &self.source;
         let value = |option| {
             interpret(source, option)
-                .filter(|read| {
-                    !read.expression.as_ref().is_some_and(|expression| expression.is_fallback)
-                })
+                .filter(|read| read.origin() != Origin::Fallback)
                 .map(|read| read.value)
         };
         let claims = found.option.unless_same_as.map(|key| self.claims(lock, key));

@@ -348,10 +348,11 @@ impl<'a> Source<'a> {
 
     /// Returns the occurrences of a name that may have a qualifier, such as `.lock` or `time.Now`.
     pub fn qualified(&self, path: &'a str) -> impl Iterator<Item = usize> {
-        let (qualifier, name) = path.rsplit_once('.').map_or((None, path), |it| (Some(it.0), it.1));
+        let parts = path.rsplit_once('.').or(path.rsplit_once("::"));
+        let (qualifier, name) = parts.map_or((None, path), |(before, name)| (Some(before), name));
         self.occurrences(name).iter().copied().filter(move |&at| {
             qualifier.is_none_or(|qualifier| {
-                matches!(self.before(at, 1), "." | "?.")
+                matches!(self.before(at, 1), "." | "?." | "::")
                     && (qualifier.is_empty() || self.before(at, 2) == qualifier)
             })
         })

@@ -8,6 +8,7 @@ use locksim_model::Duration;
 use locksim_params::library::syntax::ValueSyntax;
 use locksim_params::ranges;
 
+use super::constants::Origin;
 use super::evaluate::{Evaluated, Scalar, evaluate, parse_duration, parse_number};
 use super::sites::{Occurrence, entry_value};
 use super::source::{Source, Tokens, unquote};
@@ -77,6 +78,13 @@ pub struct Interpreted<'a> {
     pub expression: Option<Evaluated<'a>>,
 }
 
+impl Interpreted<'_> {
+    /// Returns where the value comes from.
+    pub fn origin(&self) -> Origin {
+        self.expression.as_ref().map_or(Origin::Literal, |expression| expression.origin)
+    }
+}
+
 /// Returns the value of an option, or `None` if the text does not determine it.
 pub fn interpret<'a>(source: &Source<'a>, occurrence: &Occurrence) -> Option<Interpreted<'a>> {
     let tokens = &occurrence.value;
@@ -136,7 +144,7 @@ pub fn interpret<'a>(source: &Source<'a>, occurrence: &Occurrence) -> Option<Int
 /// unit is unknown.
 pub fn bare_unit(source: &Source, occurrence: &Occurrence) -> Option<f64> {
     let seconds_of = |unit| match evaluate(source, unit)? {
-        Evaluated { value: Scalar::Unit(seconds), is_fallback: false, .. } => Some(seconds),
+        Evaluated { value: Scalar::Unit(seconds), origin: Origin::Literal, .. } => Some(seconds),
         _ => None,
     };
     match occurrence.option.value {

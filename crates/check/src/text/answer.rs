@@ -314,6 +314,7 @@ pub fn describe_reason(reason: SkipReason, query: &CheckQuery) -> String {
             Unmodeled::RenewalOptions => "options that change when a renewal succeeds are not modeled",
             Unmodeled::Succession => "a fair or coordinated choice of the next holder is not modeled",
             Unmodeled::SessionStore => "only Patroni on etcd is modeled, and ZooKeeper caps ttl at its maxSessionTimeout (40 s by default)",
+            Unmodeled::OtherDcs => "only Patroni on etcd is modeled",
             Unmodeled::Failsafe => "failsafe_mode is not modeled",
             Unmodeled::NoRelease => "the text does not show whether the job releases its lock",
             Unmodeled::BlockingJob => "the job waits for its lock without a time limit, so every instance runs it in turn",

@@ -71,6 +71,13 @@ impl SourceFile {
         Ok(file)
     }
 
+    /// Returns what starts a line comment in the file's language.
+    pub fn comment_start(&self) -> &'static str {
+        const WITH_HASH: [&str; 8] = ["j2", "py", "service", "sh", "tmpl", "tpl", "yaml", "yml"];
+        let extension = self.name.rsplit('.').next().unwrap_or_default();
+        if WITH_HASH.contains(&extension) { "#" } else { "//" }
+    }
+
     fn has_comment(&self) -> bool {
         let Document { locks, stray_comments, .. } = &self.document;
         !stray_comments.is_empty() || locks.iter().any(|lock| !lock.comment.is_empty())

@@ -32,7 +32,7 @@ pub fn format(locks: &[CheckedLock], files: &[SourceFile]) -> String {
 }
 
 fn format_lock(lock: &CheckedLock) -> Value {
-    let CheckedLock { file, input, assessment, report } = lock;
+    let CheckedLock { file, input, assessment, report, unconfirmed } = lock;
     let fixed = assessment.after_fix();
     let usable = (!fixed.has_errors() && !fixed.measurements.is_empty()).then_some(fixed);
     let usable = assessment.proposed.as_ref().or(usable).map(|diagnosis| diagnosis.query);
@@ -57,6 +57,7 @@ fn format_lock(lock: &CheckedLock) -> Value {
         "findings": report.findings.iter().map(finding).collect::<Vec<_>>(),
         "not_checked": report.unchecked.iter().map(|entry| &entry.text).collect::<Vec<_>>(),
         "missing": report.unchecked.iter().flat_map(|entry| &entry.key).collect::<Vec<_>>(),
+        "unconfirmed": unconfirmed,
         "requirements": requirements(assessment),
         "changes": assessment.changes().into_iter().map(change).collect::<Vec<_>>(),
         "proposed": usable.map(|query| query.print()),

@@ -13,7 +13,7 @@ use clap::builder::{PossibleValuesParser, TypedValueParser};
 use files::{SourceFile, read_argument, skipped_paths};
 use locksim_check::adviser::{Assessment, FindingId, assess};
 use locksim_check::input::Input;
-use locksim_check::query::{CheckQuery, Requirements, keys_in};
+use locksim_check::query::{ASSUMED, CheckQuery, Requirements, keys_in};
 use locksim_check::reader::FoundLock;
 use locksim_check::symptoms::symptom_info;
 use locksim_check::text::Report;
@@ -59,7 +59,8 @@ fn finding_parser() -> impl TypedValueParser<Value = FindingId> {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Status {
     Passed,
-    /// The input is bad, no lock or not every stated requirement was checked, or the output cannot be written.
+    /// The input is bad, no lock was checked, a stated requirement is unchecked or met only with a
+    /// guess, or the output cannot be written.
     Incomplete,
     Failed,
 }
@@ -70,6 +71,8 @@ struct CheckedLock<'a> {
     input: Input,
     assessment: Assessment,
     report: Report,
+    /// The guesses with which its requirements are met, as `key=value` pairs. Empty if it has errors.
+    unconfirmed: Vec<String>,
 }
 
 /// The state of one invocation of the command.
@@ -120,14 +123,19 @@ impl<'a> Session<'a> {
         report.fix =
             report.fix.map(|fix| fix.with_diff(file.map_or("", |file| &file.text), &input));
         report.conditions.add_inherited(&input);
+        let unconfirmed: Vec<String> = (current.unconfirmed(input.guesses()).keys())
+            .filter(|_| !current.has_errors())
+            .map(|key| format!("{}={}", key.name, key.kind.print(input.query.lock.get(key))))
+            .collect();
         if current.has_errors() || self.args.deny_warnings && current.problems().next().is_some() {
             self.status = Status::Failed;
         } else if current.is_incomplete()
+            || !unconfirmed.is_empty()
             || lock.is_some_and(|lock| current.may_be_invalid(lock.contested))
         {
             self.status = self.status.max(Status::Incomplete);
         }
-        self.locks.push(CheckedLock { file, input, assessment, report });
+        self.locks.push(CheckedLock { file, input, assessment, report, unconfirmed });
     }
 
     fn check_files(&mut self, files: &'a [SourceFile]) {
@@ -229,11 +237,22 @@ fn names_lock(pairs: &str) -> bool {
         .any(|(name, _)| name == schema::LIBRARY.name || name == schema::SERVICE.name)
 }
 
+/// Joins pairs and URLs into one query string. A value confirms a setting that a URL only assumes.
+fn join_pairs(arguments: &[&String]) -> String {
+    let pairs = arguments.iter().flat_map(|argument| extract_query(argument).split('&'));
+    let is_replaced = |pair: &&str| {
+        pair.strip_suffix(ASSUMED).is_some_and(|name| {
+            pairs.clone().any(|other| other.starts_with(name) && other != *pair)
+        })
+    };
+    pairs.clone().filter(|pair| !is_replaced(pair)).collect::<Vec<&str>>().join("&")
+}
+
 /// Checks every lock, prints the reports, and returns the worst status.
 pub fn check(args: &CheckArgs) -> ExitCode {
     let (paths, pairs): (Vec<&String>, Vec<&String>) =
         args.arguments.iter().partition(|argument| is_path(argument));
-    let pairs = pairs.into_iter().map(|pair| extract_query(pair)).collect::<Vec<&str>>().join("&");
+    let pairs = join_pairs(&pairs);
     let mut files = Vec::new();
     let mut session =
         Session { args, pairs, locks: Vec::new(), found_count: 0, status: Status::Passed };
@@ -251,10 +270,8 @@ pub fn check(args: &CheckArgs) -> ExitCode {
     let output = replace_nbsp(&match args.format {
         Format::Text => {
             let reports = text::format(&session.locks, &files, args.verbose);
-            match summary {
-                Some(summary) => format!("{}\n\n{summary}", reports.trim_end()),
-                None => reports,
-            }
+            let closing = [summary, text::confirmation(&session.locks)].into_iter().flatten();
+            closing.fold(reports, |output, part| format!("{}\n\n{part}", output.trim_end()))
         }
         Format::Json => {
             // Every line of stdout is a lock.

@@ -7,7 +7,7 @@ use annotate_snippets::{AnnotationKind, Group, Level, Renderer, Snippet};
 use locksim_check::adviser::{Diagnosis, Finding, PossibleCause, Severity};
 use locksim_check::input::ValueSource;
 use locksim_check::query::{RequirementKey, Setting};
-use locksim_check::reader::Reading;
+use locksim_check::reader::{COMMENT_MARKER, Reading};
 use locksim_check::text::excerpt::NOT_MODELED;
 use locksim_check::text::form::{
     FormField, describe_source, format_setting_for_prose, lock_name, main_requirement,
@@ -44,6 +44,27 @@ pub fn format(locks: &[CheckedLock], files: &[SourceFile], is_verbose: bool) -> 
     }
     output.extend(scope(locks).map(|scope| format!("\n{scope}")));
     printable(&output)
+}
+
+/// Says what to state so that the requirements depend on no guess, if any do.
+pub fn confirmation(locks: &[CheckedLock]) -> Option<String> {
+    let open = locks.iter().filter(|lock| !lock.unconfirmed.is_empty());
+    // A pair on the command line would fill that setting for every lock.
+    let (how, lines): (_, Vec<String>) = if locks.len() == 1 {
+        ("add to the command", open.map(|lock| lock.unconfirmed.join(" ")).collect())
+    } else {
+        let comment = |lock: &CheckedLock| {
+            let (file, found) = lock.file.zip(lock.input.found.as_ref())?;
+            let (start, pairs) = (file.comment_start(), lock.unconfirmed.join(" "));
+            Some(format!("{}:{}: {start} {COMMENT_MARKER} {pairs}", file.name, found.line))
+        };
+        ("add a comment above each lock", open.filter_map(comment).collect())
+    };
+    let title = format!(
+        "not confirmed: Your requirements are met only with values that another file or a flag may \
+        change. Look them up, correct them if necessary, and {how}"
+    );
+    list(&title, &lines)
 }
 
 /// Numbers each condition that several locks have, so that only the first of them spells it out.

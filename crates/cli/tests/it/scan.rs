@@ -4,9 +4,9 @@ use std::fs;
 use std::path::Path;
 use std::process::{Command, Output};
 
-use locksim_params::Keyword as _;
 use locksim_params::library::syntax::{OptionSyntax, Reach, Site};
 use locksim_params::library::{LibraryId, LibrarySpec};
+use locksim_params::{Key, Keyword as _, schema};
 use serde_json::Value;
 
 use super::{BINARY, text};
@@ -103,6 +103,101 @@ fn default_is_not_assumed_if_another_file_of_the_library_sets_it() {
         }
     }
     assert!(unrelated > 20, "only {unrelated} options do not name their library");
+}
+
+/// Returns the status and the report for `code` alone.
+fn check_alone(code: &str, pairs: &[&str]) -> (Option<i32>, Value) {
+    let folder = tempfile::tempdir().expect("a temporary folder");
+    let arguments = [&["lock.json", "--format", "json"], pairs].concat();
+    let output = scan(folder.path(), &[("lock.json", code)], &arguments);
+    (output.status.code(), serde_json::from_slice(&output.stdout).unwrap_or_default())
+}
+
+/// Returns half and double of the duration or count that `key` has in `report`, or the opposite.
+fn other_values(key: &Key, report: &Value) -> Vec<String> {
+    let value = report["settings"][key.name]["value"].as_str().unwrap_or("off");
+    let values = match (value, value.parse::<f64>()) {
+        ("on", _) => vec!["off".into()],
+        ("off", _) => vec!["on".into()],
+        (_, Ok(number)) => vec![(number / 2.0).to_string(), (number * 2.0).to_string()],
+        (_, Err(_)) => Vec::new(),
+    };
+    values.iter().map(|value| format!("{}={value}", key.name)).collect()
+}
+
+#[test]
+fn requirement_that_passes_does_not_fail_with_another_client_setting() {
+    let (mut passed, mut confirmed, mut failures) = (0, 0, Vec::new());
+    for library in LibrarySpec::all() {
+        let syntax = library.syntax();
+        let shared = syntax.all_options().filter(|option| option.reach == Reach::AllLocks);
+        let external = syntax.external.iter().map(|setting| setting.key);
+        // The checker does not verify ZooKeeper's own settings, nor ShedLock's provider. A workload
+        // is not a setting of a client.
+        let keys: Vec<&Key> = (shared.filter(|option| !syntax.is_provider(option)))
+            .filter_map(|option| option.key)
+            .chain(external.filter(|key| syntax.can_assume(key)))
+            .filter(|key| ![&schema::MAX_SESSION, &schema::TICK, &schema::WORKLOAD].contains(key))
+            .collect();
+        if keys.is_empty() {
+            continue;
+        }
+        let code = bare_lock(library.id);
+        let requirements = ["work", "pause", "outage", "wait", "acquire"]
+            .map(|name| [0.3, 4.0, 45.0].map(|seconds| format!("{name}={seconds}")));
+        for requirement in requirements.as_flattened() {
+            let (status, report) = check_alone(code, &[requirement]);
+            let asked = report["unconfirmed"].as_array().into_iter().flatten();
+            let asked: Vec<&str> = asked.filter_map(Value::as_str).collect();
+            if !asked.is_empty() {
+                let pasted = check_alone(code, &[&asked[..], &[requirement]].concat());
+                assert_eq!(
+                    (status, pasted.0),
+                    (Some(2), Some(0)),
+                    "{code} {requirement} {asked:?}"
+                );
+                confirmed += 1;
+            } else if status == Some(0) {
+                // No default replaces a value that the lock itself has.
+                let open =
+                    keys.iter().filter(|key| report["settings"][key.name]["source"] != "read");
+                let pairs = open.flat_map(|key| other_values(key, &report));
+                let failing =
+                    pairs.filter(|pair| check_alone(code, &[requirement, pair]).0 == Some(1));
+                failures.extend(failing.map(|pair| format!("{code} {requirement} {pair}")));
+                passed += 1;
+            }
+        }
+    }
+    assert!(failures.is_empty(), "{failures:#?}");
+    assert!(passed >= 10 && confirmed >= 10, "{passed} passed and {confirmed} were confirmed");
+}
+
+#[test]
+fn each_requested_comment_confirms_its_own_lock_and_no_other() {
+    let folder = tempfile::tempdir().expect("a temporary folder");
+    let files = [
+        ("A.java", bare_lock(LibraryId::Curator)),
+        ("B.java", bare_lock(LibraryId::Curator)),
+        ("C.java", bare_lock(LibraryId::Redisson)),
+        ("d.yaml", bare_lock(LibraryId::ClientGo)),
+    ];
+    let check = |files: &[(&str, &str)], format| {
+        scan(folder.path(), files, &[".", "pause=1", "--format", format])
+    };
+    let report = check(&files, "text");
+    for (index, (name, code)) in files.into_iter().enumerate() {
+        let before = check(&[], "json");
+        assert_eq!(before.status.code(), Some(2));
+        let mut lines = text(&report.stdout).lines();
+        let comment = lines.find_map(|line| line.strip_prefix(&format!("  {name}:1: ")));
+        let edited = format!("{}\n{code}", comment.expect("each lock gets a comment"));
+        let after = check(&[(name, &edited)], "json");
+        let pairs = text(&before.stdout).lines().zip(text(&after.stdout).lines());
+        let changed = pairs.enumerate().filter(|(_, (before, after))| before != after);
+        assert_eq!(changed.map(|(line, _)| line).collect::<Vec<usize>>(), [index]);
+    }
+    assert_eq!(check(&[], "text").status.code(), Some(0));
 }
 
 #[test]

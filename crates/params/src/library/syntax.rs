@@ -38,6 +38,8 @@ keyword_enum! {
         Failsafe = "failsafe",
         /// Patroni on ZooKeeper, where `ttl` is a session timeout that the server caps.
         SessionStore = "session-store",
+        /// Patroni on Kubernetes, Consul or its own Raft, whose clients retry differently.
+        OtherDcs = "other-dcs",
         /// Patroni's required watchdog.
         Watchdog = "watchdog",
         /// A timeout of zero, which is read as the minimum that the library uses instead.
@@ -60,6 +62,9 @@ pub struct ConfigSyntax {
     /// Evidence that the text uses this library. A whole source file without it has no lock of this
     /// library. Empty if the names of the `locks` are distinctive enough.
     pub package: &'static [&'static str],
+    /// The usual names of a client. If there are any, a lock on another receiver is ambiguous unless
+    /// the text names the library's service.
+    pub usual_receivers: &'static [&'static str],
     /// The constructs that create one lock each.
     pub locks: &'static [LockSyntax],
     /// The options that turn a lock off if they are `false`.
@@ -106,6 +111,7 @@ impl ConfigSyntax {
             dialect,
             yaml_markers: &[],
             package: &[],
+            usual_receivers: &[],
             locks: &[],
             switches: &[],
             clients: &[],

@@ -15,7 +15,13 @@ macro_rules! frequency {
 }
 
 pub static SYNTAX: ConfigSyntax = ConfigSyntax {
-    locks: &[LockSyntax { scope: LockScope::Statement, ..LockSyntax::new("withoutOverlapping") }],
+    // The cache has a method of the same name, which takes a key, a callback and seconds.
+    locks: &[LockSyntax {
+        scope: LockScope::Statement,
+        arguments: 0..=2,
+        foreign: &["cache::withoutoverlapping("],
+        ..LockSyntax::new("withoutOverlapping")
+    }],
     options: &[
         OptionSyntax::adding("job()", Unmodeled::QueuedJob, &[Call("job")]).reaching(Reach::None),
         OptionSyntax::new(

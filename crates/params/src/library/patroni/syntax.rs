@@ -40,6 +40,11 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
             &[Mention("zookeeper"), Mention("exhibitor")],
         ),
         OptionSyntax::adding(
+            "the DCS",
+            Unmodeled::OtherDcs,
+            &[Named("kubernetes"), Named("consul"), Named("raft")],
+        ),
+        OptionSyntax::adding(
             "watchdog",
             Unmodeled::Watchdog,
             &[Pair { name: "mode", value: "required" }],
