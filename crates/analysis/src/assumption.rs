@@ -32,6 +32,10 @@ pub enum Assumption {
     LaggingReplica,
     /// The clients' job timers fire at nearly the same time.
     AlignedTimers,
+    /// The clients' job timers fire within the minimum hold, which is this long.
+    TimersWithinHold(Duration),
+    /// Redisson has a single address, so it waits for no replica.
+    NoKnownReplica,
     /// A Redis replica is promoted without Sentinel's delay.
     ImmediatePromotion,
     /// A server that would lose its locks in a restart keeps them during an outage.
@@ -119,8 +123,11 @@ impl Assumption {
     pub fn of_run(run: &Run, budget: &StepBudget) -> Vec<Assumption> {
         use Assumption::*;
         let (setup, rules) = (run.setup(), run.setup().client_rules);
+        let hold =
+            setup.profile().lease().into_iter().fold(setup.workload.min_hold(), Duration::min);
         let of_model = [
-            AlignedTimers,
+            if hold.is_zero() { AlignedTimers } else { TimersWithinHold(hold) },
+            NoKnownReplica,
             ImmediatePromotion,
             NoRestart,
             FullGracePeriod,
@@ -159,7 +166,9 @@ impl Assumption {
         let outcome = &run.trace.outcome;
         let rerun = |other: Setup| Outcome::with_budget(&other, budget).class();
         match (self, self.removed_from(&run.resolved)) {
-            (AlignedTimers, Some(other)) => rerun(other) == OutcomeClass::Duplicated,
+            (AlignedTimers | TimersWithinHold(_), Some(other)) => {
+                rerun(other) == OutcomeClass::Duplicated
+            }
             // A restart also refuses requests, which is not what this assumption is about.
             (NoRestart, Some(other)) => {
                 let refusing = with_outages(run.setup(), FaultKind::RefusingOutage);
@@ -169,7 +178,7 @@ impl Assumption {
                 true
             }
             (_, Some(other)) => other != *run.setup() && rerun(other) != outcome.class(),
-            (ImmediatePromotion, None) => {
+            (ImmediatePromotion | NoKnownReplica, None) => {
                 run.tenures.iter().any(|tenure| tenure.ending_fault().is_some())
             }
             // Reality is worse than these, which changes nothing once the damage is done.
@@ -191,7 +200,7 @@ impl Assumption {
                 return edit(|params| params.renew = RenewalChoice::On);
             }
             (IgnoresExpiry, _) => return edit(|params| params.abort_on_lease_loss = true),
-            (AlignedTimers, _) => {
+            (AlignedTimers | TimersWithinHold(_), _) => {
                 return edit(|params| {
                     params.starts = params.starts.with(ClientId::B, params.every / 2)
                 });
@@ -228,7 +237,8 @@ impl Assumption {
             (
                 ImmediatePromotion | FullGracePeriod | ZeroLockDelay | RetriesAfterError
                 | OwnLeaseTimer | NoLeaseTimer | StretchedTimeout(_) | EarlyDeadline(_)
-                | CommandStops | DatabaseStops | UnshiftedTimer | SchedulerLock | Condition(_),
+                | CommandStops | DatabaseStops | UnshiftedTimer | SchedulerLock | NoKnownReplica
+                | Condition(_),
                 _,
             ) => return None,
         }
@@ -276,7 +286,10 @@ impl Assumption {
             ImmediatePromotion => {
                 service == ServiceKind::Redis && hits_holder(&[Failover, SplitBrain])
             }
-            AlignedTimers => {
+            NoKnownReplica => {
+                run.params().library == Some(LibraryId::Redisson) && hits_holder(&[Failover])
+            }
+            AlignedTimers | TimersWithinHold(_) => {
                 setup.workload.trigger() == Some(JobTrigger::Cron)
                     && run.trace.outcome.class() == OutcomeClass::Safe
                     && run.resolved.to_custom().params().starts == Params::default().starts

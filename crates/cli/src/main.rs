@@ -17,12 +17,13 @@ use clap::{Args, Parser, ValueEnum};
 use indicatif::ProgressBar;
 use locksim_analysis::Run;
 use locksim_analysis::assumption::{Assumption, LimitKind};
+use locksim_check::query::canonical;
 use locksim_model::fault::SearchTier;
 use locksim_model::limits::{DataLoss, Limit, LimitValue, Limits, OutageLimit};
 use locksim_model::search::{Bounds, FaultKinds, Search, SearchResult};
 use locksim_model::{FaultKind, Property};
 use locksim_params::search::{parse_kinds, parse_max_faults, parse_property};
-use locksim_params::{Keyword, Query, ResolvedQuery, extract_query};
+use locksim_params::{KEYS, Keyword, Query, ResolvedQuery, extract_query};
 use locksim_view::course::Exercise;
 use locksim_view::diagram;
 use locksim_view::diagram::{Diagram, Placement, Scene, Theme, svg_file};
@@ -198,6 +199,14 @@ fn parse_query(text: &str) -> Result<ResolvedQuery, String> {
     }
     if let Some(message) = validation_error(query.run()) {
         eprintln!("notice: {message}");
+    }
+    for (name, _) in form_urlencoded::parse(text.as_bytes()) {
+        if KEYS
+            .iter()
+            .any(|key| key.name == canonical(&name) && !(key.is_relevant)(query.run().params()))
+        {
+            eprintln!("notice: {name} has no effect with this service and these settings.");
+        }
     }
     let (errors, warnings): (Vec<_>, Vec<_>) = notices.iter().partition(|it| it.is_error());
     warnings.iter().for_each(|notice| eprintln!("notice: {notice}"));

@@ -24,6 +24,20 @@ pub enum AcquireFailure {
         /// The number of servers that replied.
         replies: u8,
     },
+    /// Several attempts did not reach a quorum, with different numbers of grants or replies.
+    VaryingVotes,
+}
+
+impl AcquireFailure {
+    /// Returns what two failures share, or `None` if they have different reasons.
+    fn common(self, other: AcquireFailure) -> Option<AcquireFailure> {
+        use AcquireFailure::{NoQuorum, VaryingVotes};
+        match (self, other) {
+            _ if self == other => Some(self),
+            (NoQuorum { .. } | VaryingVotes, NoQuorum { .. }) => Some(VaryingVotes),
+            _ => None,
+        }
+    }
 }
 
 /// All of one client's attempts that failed for the same reason. The step log reports the whole
@@ -59,15 +73,9 @@ impl AcquireFailureGroup {
                 }
                 _ => AcquireFailure::HeldByOther,
             };
-            // Vote counts vary between attempts, so compare only the variant and report the first
-            // count.
-            let is_same = |other: &&mut AcquireFailureGroup| {
-                let same_reason =
-                    std::mem::discriminant(&other.reason) == std::mem::discriminant(&reason);
-                other.client == client && same_reason
-            };
-            match groups.iter_mut().find(is_same) {
-                Some(group) => group.count += 1,
+            let mut own = groups.iter_mut().filter(|group| group.client == client);
+            match own.find_map(|group| Some((group.reason.common(reason)?, group))) {
+                Some((common, group)) => (group.reason, group.count) = (common, group.count + 1),
                 None => groups.push(AcquireFailureGroup { event: index, client, reason, count: 1 }),
             }
         }

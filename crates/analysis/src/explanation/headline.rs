@@ -7,7 +7,7 @@ use super::chain::Chain;
 use super::downtime::Downtime;
 use super::step::{Ending, NearMissReason, StepKind};
 use crate::diagnosis::{Cause, Diagnosis, Finding};
-use crate::run::{NEVER, Overlap, Run};
+use crate::run::{Interval, NEVER, Overlap, Run};
 use crate::sort::CompactSort as _;
 
 /// The outcome of a run, or one of its violations.
@@ -219,7 +219,11 @@ impl Headline {
                 && run.attempt_at(tenure.client, tenure.span.from).write_sent_at.is_some()
         });
         match (blocking, streak) {
-            (Some(tenure), _) => Headline::JobsBlocked(tenure.span.duration()),
+            (Some(tenure), _) => {
+                let Interval { from, to } = tenure.span;
+                let next_start = run.tenures.iter().map(|next| next.span.from).find(|at| *at >= to);
+                Headline::JobsBlocked(next_start.unwrap_or(to).since(from))
+            }
             (None, [job]) => Headline::JobMissed(job.period),
             (None, [first, .., last]) => Headline::JobsMissed(first.period, last.period),
             (None, []) => Headline::Unknown,

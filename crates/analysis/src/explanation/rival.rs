@@ -206,7 +206,11 @@ impl Succession<'_> {
             self.recovery(whole)
         } else {
             let downtime = ended_by(self.downtime, next).filter(|_| !run.trace.outcome.is_unsafe());
-            downtime?.causes.iter().find_map(sleep)
+            let (downtime, check) = (downtime?, run.setup().client_rules.sessions().takeover_delay);
+            let is_noticeable = !is_released
+                && is_significant(check.min(afterward.duration()), downtime.span.duration());
+            (downtime.causes.iter().find_map(sleep))
+                .or(is_noticeable.then_some(TakeoverDelay::PredecessorCheck(check)))
         }
     }
 

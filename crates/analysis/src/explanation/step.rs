@@ -402,6 +402,8 @@ pub enum TakeoverDelay {
     PartitionedRelease,
     /// The release is blocked for longer than the lease, which does not expire during the outage.
     SuspendedLease,
+    /// The waiter's library first asks the old leader for its state, for this long.
+    PredecessorCheck(Duration),
     /// The waiter notices only when it next polls.
     Polling,
     /// The waiter sleeps until the lease that it last saw would expire, because no message about a

@@ -476,6 +476,9 @@ claims! {
         with(|params| params.retry = millis(50), shortens_wait)
             .only(|run| run.params().has_option(ServiceOption::Retry)).hits(5),
     ],
+    S::Rival(_, Rival::Takeover(Takeover { delay: Some(TakeoverDelay::PredecessorCheck(_)), .. })) => [
+        inherent("no setting of Patroni shortens it"),
+    ],
     S::Rival(_, Rival::Takeover(Takeover { delay: Some(TakeoverDelay::NoNotification), .. })) => [
         with(shorter_lease, shortens_wait),
     ],

@@ -151,3 +151,11 @@ fn svg_contains_failure_map_on_request() {
     let has_code = |map| stdout_of("run", &[map, "--format", "svg"]).contains("lock.release()");
     assert_eq!([has_code("map=on"), has_code("map=off")], [true, false]);
 }
+
+#[test]
+fn key_that_the_service_lacks_gets_a_notice() {
+    let output = locksim("run", &["service=redlock", "release=naive"]);
+    assert!(output.status.success());
+    assert!(text(&output.stderr).starts_with("notice: release has no effect"));
+    stdout_of("run", &["service=redis", "release=naive"]);
+}

@@ -39,6 +39,14 @@ fn wording(assumption: Assumption) -> String {
         Assumption::AlignedTimers => {
             "the timers fire almost together. One that fires once the lock is free runs the job again."
         }
+        Assumption::TimersWithinHold(hold) => &timed(
+            "the timers fire less than ",
+            hold,
+            " apart, which the minimum hold covers. One that fires once the lock is free runs the job again.",
+        ),
+        Assumption::NoKnownReplica => {
+            "Redisson has a single address. If it knows of replicas, as with Sentinel, lock() waits for them, and throws an exception if none answers."
+        }
         Assumption::NoRestart => {
             "the outage is not a restart, which would lose the lock (outage-mode=forget)."
         }

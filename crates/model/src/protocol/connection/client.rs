@@ -39,6 +39,8 @@ pub struct ConnectionLock {
     state: ConnectionState,
     /// Whether the client periodically checks that it still holds the lock.
     verifies_periodically: bool,
+    /// Whether the server has refused the latest request for the lock.
+    is_refused: bool,
     /// When the client entered the current state.
     state_entered_at: Time,
     /// When the connection was opened.
@@ -62,6 +64,7 @@ impl ConnectionLock {
             options,
             state: ConnectionState::Closed,
             verifies_periodically: options.renews,
+            is_refused: false,
             state_entered_at: Time::ZERO,
             connected_at: Time::ZERO,
             send_at: None,
@@ -100,7 +103,7 @@ impl ConnectionLock {
 
     /// Returns whether the client expects a reply to its request for the lock.
     pub fn has_open_request(&self) -> bool {
-        self.state == ConnectionState::Locking
+        self.state == ConnectionState::Locking && !self.is_refused
     }
 
     /// Starts checking the lock periodically, unless the client already does.
@@ -156,6 +159,10 @@ impl ConnectionLock {
             (ConnectionState::Locking, Reply::Unavailable) if !self.options.is_blocking => {
                 Some(LockEvent::TryLockFailed(SkipReason::ServiceUnavailable))
             }
+            (ConnectionState::Locking, Reply::Unavailable) => {
+                self.is_refused = true;
+                None
+            }
             (ConnectionState::Locking, Reply::Lost) => {
                 self.enter_state(ConnectionState::Reconnecting, now);
                 self.send_after(RECONNECT_DELAY, context);
@@ -205,6 +212,7 @@ impl ConnectionLock {
             ConnectionState::Unlocking => Request::Release(LockValue::default()),
             ConnectionState::Closing => Request::Close,
         };
+        self.is_refused = false;
         self.send_after(reply_timeout(self.options.max_latency).max(backoff), context);
         let message = Message::Request { request, sent_at: self.connected_at };
         context.send(Node::Client(self.id), Node::Server(ServerId::FIRST), message);

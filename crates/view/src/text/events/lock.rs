@@ -135,6 +135,9 @@ impl Narrator<'_> {
                 "Client {me} was granted the lock, but learns of it only after the lease has expired, \
                  so {me} does not use it."
             ),
+            AcquireFailure::VaryingVotes => format!(
+                "Client {me} does not lock a majority of the {servers} servers, so it releases any keys it set."
+            ),
             AcquireFailure::NoQuorum { grants, replies } => {
                 let tally = match replies < servers {
                     true => format!(

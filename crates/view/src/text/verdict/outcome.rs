@@ -277,6 +277,10 @@ impl VerdictWriter<'_> {
             (Some(TakeoverDelay::NoNotification), _) => format!(
                 "{who} waits for a message about {predecessor}’s release, but gets none. It asks again only when the lease would have expired. Then it"
             ),
+            (Some(TakeoverDelay::PredecessorCheck(time)), _) => format!(
+                "{who} first spends {} trying to reach {predecessor}. Then it",
+                format_approx(time)
+            ),
             (Some(TakeoverDelay::Polling), None) => {
                 format!("{who} polls only {interval}. At its next poll, it")
             }
@@ -501,7 +505,17 @@ impl VerdictWriter<'_> {
 
     pub(super) fn stop_reason(&self, reason: StopReason) -> String {
         let backend = self.service.backend;
+        let margin = self.setup.client_rules.sessions().deadline_margin;
         match (reason, self.setup.renewal_deadline()) {
+            (StopReason::RenewalDeadline | StopReason::HungRenewal, Some(deadline))
+                if !margin.is_zero() =>
+            {
+                format!(
+                    "its library stops retrying a renewal after {} of its {} deadline",
+                    format_duration(deadline.saturating_sub(margin)),
+                    format_duration(deadline)
+                )
+            }
             (StopReason::LocalExpiry, _) => "it sees that its lease has expired".into(),
             (StopReason::ExpiryAtRenewal, _) => {
                 "its library next tries to renew and finds the lease expired".into()
