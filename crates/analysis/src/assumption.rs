@@ -126,7 +126,7 @@ impl Assumption {
         let hold =
             setup.profile().lease().into_iter().fold(setup.workload.min_hold(), Duration::min);
         let of_model = [
-            if hold.is_zero() { AlignedTimers } else { TimersWithinHold(hold) },
+            if hold > setup.max_work_duration() { TimersWithinHold(hold) } else { AlignedTimers },
             NoKnownReplica,
             ImmediatePromotion,
             NoRestart,

@@ -77,7 +77,7 @@ impl Input {
         let is_known = |key| {
             (lock.kind.reads(key) || key == &schema::WORKLOAD && read.lock.workload.repeats())
                 && !read.unknown.contains(key)
-                && !lock.is_guess(key)
+                && !read.assumed.contains(key)
         };
         let open = retain_pairs(pairs, |name| {
             !has_pair(&lock.comment, name) && !keys_in(name).keys().any(is_known)
@@ -251,7 +251,7 @@ impl Input {
 }
 
 /// Returns a notice if `query` has another duration for `key` than the text of `lock`. A comment may
-/// correct anything else, because the reader can only infer that, and so may it a flag's default.
+/// correct a flag's default, and anything that the reader can only infer.
 fn contradiction(lock: &FoundLock, query: &CheckQuery, key: &'static Key) -> Option<Notice> {
     let reading =
         lock.reading(key).filter(|reading| reading.file.is_none() && !reading.is_flag_default)?;

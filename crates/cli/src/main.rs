@@ -23,7 +23,7 @@ use locksim_model::limits::{DataLoss, Limit, LimitValue, Limits, OutageLimit};
 use locksim_model::search::{Bounds, FaultKinds, Search, SearchResult};
 use locksim_model::{FaultKind, Property};
 use locksim_params::search::{parse_kinds, parse_max_faults, parse_property};
-use locksim_params::{KEYS, Keyword, Query, ResolvedQuery, extract_query};
+use locksim_params::{KEYS, Key, Keyword, Query, ResolvedQuery, extract_query};
 use locksim_view::course::Exercise;
 use locksim_view::diagram;
 use locksim_view::diagram::{Diagram, Placement, Scene, Theme, svg_file};
@@ -200,18 +200,19 @@ fn parse_query(text: &str) -> Result<ResolvedQuery, String> {
     if let Some(message) = validation_error(query.run()) {
         eprintln!("notice: {message}");
     }
-    for (name, _) in form_urlencoded::parse(text.as_bytes()) {
-        if KEYS
-            .iter()
-            .any(|key| key.name == canonical(&name) && !(key.is_relevant)(query.run().params()))
-        {
-            eprintln!("notice: {name} has no effect with this service and these settings.");
-        }
-    }
     let (errors, warnings): (Vec<_>, Vec<_>) = notices.iter().partition(|it| it.is_error());
     warnings.iter().for_each(|notice| eprintln!("notice: {notice}"));
     let errors: Vec<String> = errors.iter().map(|notice| notice.message()).collect();
-    if errors.is_empty() { Ok(query) } else { Err(errors.join("\n")) }
+    if !errors.is_empty() {
+        return Err(errors.join("\n"));
+    }
+    let is_ignored = |key: &&Key| !(key.is_relevant)(query.run().params());
+    for (name, _) in form_urlencoded::parse(text.as_bytes()) {
+        if KEYS.iter().copied().filter(is_ignored).any(|key| key.name == canonical(&name)) {
+            eprintln!("notice: {name} has no effect with this service and these settings.");
+        }
+    }
+    Ok(query)
 }
 
 fn property_parser() -> impl TypedValueParser<Value = Property> {

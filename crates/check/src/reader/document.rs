@@ -17,8 +17,8 @@ pub const COMMENT_MARKER: &str = "locksim:";
 /// The locks that are recognized but not modeled. Each row has the name of a call, lowercase code
 /// that the text must contain too, and a description.
 const OTHER_LOCKS: &[[&str; 3]] = &[
-    ["Cache::lock", "", "Laravel’s Cache::lock()"],
-    ["Cache::withoutOverlapping", "", "Laravel’s Cache::withoutOverlapping()"],
+    ["lock", "cache::lock(", "Laravel’s Cache::lock()"],
+    ["withoutOverlapping", "cache", "Laravel’s Cache::withoutOverlapping()"],
     ["WithoutOverlapping", "", "Laravel’s WithoutOverlapping middleware"],
     ["onOneServer", "", "onOneServer() without withoutOverlapping(), whose runs can overlap"],
     ["InterProcessSemaphoreMutex", "", "Curator’s InterProcessSemaphoreMutex"],
@@ -172,10 +172,10 @@ fn other_locks(text: &str, known: &[FoundLock]) -> Vec<OtherLock> {
     for &[call, evidence, description] in OTHER_LOCKS {
         if text.contains(&[call, "("].concat()) && source.mentions(&[evidence]) {
             let is_read = |at: usize| {
-                known
-                    .iter()
-                    .flat_map(|lock| &lock.readings)
-                    .any(|reading| reading.line == source.line(at))
+                known.iter().any(|lock| {
+                    lock.span == source.bytes(&(at..at + 1))
+                        || lock.readings.iter().any(|reading| reading.line == source.line(at))
+                })
             };
             let is_method = |at: usize| {
                 !call.contains('.') && source.before(at, 1) == "."

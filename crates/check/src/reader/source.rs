@@ -348,11 +348,10 @@ impl<'a> Source<'a> {
 
     /// Returns the occurrences of a name that may have a qualifier, such as `.lock` or `time.Now`.
     pub fn qualified(&self, path: &'a str) -> impl Iterator<Item = usize> {
-        let parts = path.rsplit_once('.').or(path.rsplit_once("::"));
-        let (qualifier, name) = parts.map_or((None, path), |(before, name)| (Some(before), name));
+        let (qualifier, name) = path.rsplit_once('.').map_or((None, path), |it| (Some(it.0), it.1));
         self.occurrences(name).iter().copied().filter(move |&at| {
             qualifier.is_none_or(|qualifier| {
-                matches!(self.before(at, 1), "." | "?." | "::")
+                matches!(self.before(at, 1), "." | "?.")
                     && (qualifier.is_empty() || self.before(at, 2) == qualifier)
             })
         })

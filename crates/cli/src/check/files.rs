@@ -71,11 +71,11 @@ impl SourceFile {
         Ok(file)
     }
 
-    /// Returns what starts a line comment in the file's language.
-    pub fn comment_start(&self) -> &'static str {
+    /// Returns what starts a line comment in the file's language, or `None` for JSON.
+    pub fn comment_start(&self) -> Option<&'static str> {
         const WITH_HASH: [&str; 8] = ["j2", "py", "service", "sh", "tmpl", "tpl", "yaml", "yml"];
         let extension = self.name.rsplit('.').next().unwrap_or_default();
-        if WITH_HASH.contains(&extension) { "#" } else { "//" }
+        (extension != "json").then(|| if WITH_HASH.contains(&extension) { "#" } else { "//" })
     }
 
     fn has_comment(&self) -> bool {

@@ -5,6 +5,7 @@ use std::ops::Range;
 use std::path::absolute;
 
 use locksim_check::input::Input;
+use locksim_check::query::keys_in;
 use locksim_check::reader::{FoundLock, Reading, Role};
 
 use super::files::SourceFile;
@@ -30,7 +31,7 @@ struct Entry<'a> {
 
 /// Gives each lock the defaults that other files have for it, and removes each entry that is only a
 /// part of another. Names those on stderr. What a lock still assumes afterward is unknown if another
-/// file may set it, so a join that is missed cannot make a lock pass.
+/// file may set it.
 pub fn join_parts(files: &mut [SourceFile]) {
     let all: Vec<Entry> = files.iter().flat_map(Entry::all_in).collect();
     let join = |entry: Entry| {
@@ -165,10 +166,12 @@ impl<'a> Entry<'a> {
                     .keys()
                     .filter(|key| source.lock.absent.contains(key));
                 lock.absent = lock.absent.keys().chain(open).collect();
-                lock.comment = Input::merge_pairs(
-                    &Input::open_pairs(&lock, &source.lock.comment),
-                    &lock.comment,
-                );
+                // Each deployment has to confirm the defaults of the program's flags by itself.
+                let is_shared =
+                    |pair: &&str| !keys_in(pair).keys().any(|key| source.lock.is_guess(key));
+                let shared: Vec<&str> = source.lock.comment.split('&').filter(is_shared).collect();
+                lock.comment =
+                    Input::merge_pairs(&Input::open_pairs(&lock, &shared.join("&")), &lock.comment);
             }
             if is_program || source.lock.role == Role::Defaults {
                 lock.unmodeled = lock.unmodeled.with(source.lock.unmodeled.iter());

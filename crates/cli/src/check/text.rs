@@ -55,8 +55,10 @@ pub fn confirmation(locks: &[CheckedLock]) -> Option<String> {
     } else {
         let comment = |lock: &CheckedLock| {
             let (file, found) = lock.file.zip(lock.input.found.as_ref())?;
-            let (start, pairs) = (file.comment_start(), lock.unconfirmed.join(" "));
-            Some(format!("{}:{}: {start} {COMMENT_MARKER} {pairs}", file.name, found.line))
+            let start = file.comment_start().map(|start| format!("{start} {COMMENT_MARKER}"));
+            let start =
+                start.unwrap_or("JSON has no comments, so check this file alone with".into());
+            Some(format!("{}:{}: {start} {}", file.name, found.line, lock.unconfirmed.join(" ")))
         };
         ("add a comment above each lock", open.filter_map(comment).collect())
     };

@@ -1,5 +1,7 @@
 //! How Laravel is configured in code.
 
+use std::ops::RangeInclusive;
+
 use crate::library::syntax::Site::{Argument, Call, Keyword};
 use crate::library::syntax::{
     ConfigSyntax, Dialect, ExternalSetting, LockScope, LockSyntax, OptionSyntax, Reach, Template,
@@ -14,14 +16,13 @@ macro_rules! frequency {
     };
 }
 
+const fn method(arguments: RangeInclusive<usize>) -> LockSyntax {
+    LockSyntax { scope: LockScope::Statement, arguments, ..LockSyntax::new("withoutOverlapping") }
+}
+
 pub static SYNTAX: ConfigSyntax = ConfigSyntax {
-    // The cache has a method of the same name, which takes a key, a callback and seconds.
-    locks: &[LockSyntax {
-        scope: LockScope::Statement,
-        arguments: 0..=2,
-        foreign: &["cache::withoutoverlapping("],
-        ..LockSyntax::new("withoutOverlapping")
-    }],
+    // The cache has a method of the same name, whose second argument is a callback.
+    locks: &[method(0..=1), LockSyntax { evidence: &["true", "false"], ..method(2..=2) }],
     options: &[
         OptionSyntax::adding("job()", Unmodeled::QueuedJob, &[Call("job")]).reaching(Reach::None),
         OptionSyntax::new(

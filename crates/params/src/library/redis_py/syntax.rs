@@ -8,7 +8,7 @@ use crate::library::syntax::{
 use crate::schema::{LEASE, MAX_WAIT, RENEW, RETRY};
 
 pub static SYNTAX: ConfigSyntax = ConfigSyntax {
-    usual_receivers: &["r", "cache"],
+    usual_receivers: &["r", "cache", "client", "conn"],
     locks: &[LockSyntax {
         arguments: 1..=8,
         evidence: &["redis", "timeout="],
