@@ -37,6 +37,7 @@ const SETTINGS: [&str; 13] = [
 
 /// Runs for the mechanisms that no scenario reaches.
 const WRITTEN: &[&str] = &[
+    "library=patroni&scenario=crash",
     "library=redisson&lease=1&work=10&scenario=custom&faults=pause:A:0.533:0.001",
     "service=redis&scenario=normal&renew=on&work=20&interval=6",
     "service=redis&scenario=normal&work=4.89",
