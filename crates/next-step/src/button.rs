@@ -121,7 +121,7 @@ fn describe_settings(changed: KeySet, params: &Params) -> String {
     let describe_duration = |key: &Key| {
         Some(format!(
             "a {} of {}",
-            duration_name(key)?,
+            duration_name(key, params.service)?,
             format_duration(params.get(key).duration()?)
         ))
     };

@@ -31,9 +31,9 @@ pub enum Condition {
     FirstAttempt,
     /// The outage is not a restart or a failover of a service that keeps its locks in memory.
     KeepsLocks,
-    /// PostgreSQL runs no query for the holder, and gives up on an unacknowledged reply as soon as
-    /// on an idle connection. TCP keepalive covers neither case.
-    IdleConnection,
+    /// This service runs no query for the holder, and gives up on an unacknowledged reply as soon as
+    /// on an idle connection. Its check of idle connections covers neither case.
+    IdleConnection(ServiceKind),
     /// Patroni has one address for etcd, and does not divide its timeout among several members.
     OneEndpoint,
     /// The application, which also renews the lock, stops its leader at the local lease deadline.
@@ -97,7 +97,7 @@ impl Assumption {
             (FastReconnect, calls_using && must_reconnect),
             (FirstAttempt, calls_using && is_tolerance && params.tries != Some(1)),
             (KeepsLocks, survives_outage && !setup.profile().persists_locks()),
-            (IdleConnection, kind == Failover && !setup.profile().has_lease()),
+            (IdleConnection(params.service), kind == Failover && !setup.profile().has_lease()),
             (OneEndpoint, survives_outage && uses(LibraryId::Patroni)),
             (StopsAtExpiry, must_stop && has_own_renewal),
             (StopsOnLoss, must_stop && !has_own_renewal && !uses(LibraryId::Patroni)),

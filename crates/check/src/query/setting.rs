@@ -1,6 +1,6 @@
 //! Lock settings, under the names that the user's library gives them.
 
-use locksim_model::Duration;
+use locksim_model::{Duration, ServiceKind};
 use locksim_params::library::Field;
 use locksim_params::schema::{self, name};
 use locksim_params::{KEYS, Key, Params, Value, ValueKind};
@@ -15,6 +15,8 @@ pub struct Setting {
     /// The library's option. `None` if no library is selected, or if the behavior has to be
     /// implemented in application code.
     pub field: Option<&'static Field>,
+    /// The lock's service, which may have its own name for the setting.
+    pub service: ServiceKind,
 }
 
 impl PartialEq for Setting {
@@ -26,7 +28,7 @@ impl PartialEq for Setting {
 impl Setting {
     /// Returns the setting that corresponds to `key` in `lock`.
     pub fn of(key: &'static Key, lock: &Params) -> Setting {
-        Setting { key, field: lock.library_field(key) }
+        Setting { key, field: lock.library_field(key), service: lock.service }
     }
 
     /// Returns the library's name for the setting, or else the URL parameter's label in the UI.

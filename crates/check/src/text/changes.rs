@@ -1,9 +1,10 @@
 //! Describes changes to lock settings, in the terms of the user's library.
 
+use locksim_model::ServiceKind;
 use locksim_params::schema::name;
 use locksim_params::{Key, Params, RenewalChoice};
 use locksim_view::text::settings::describe_setting;
-use locksim_view::text::{capitalize, join_with_and};
+use locksim_view::text::{capitalize, join_with_and, service_text};
 
 use super::form::format_setting_for_prose;
 use crate::query::Setting;
@@ -18,13 +19,13 @@ pub fn describe_values(settings: &[Setting], lock: &Params) -> String {
 
 /// Returns the setting's name for use in a sentence.
 pub fn setting_name(setting: &Setting) -> String {
-    let generic = duration_name(setting.key).filter(|_| setting.field.is_none());
+    let generic = duration_name(setting.key, setting.service).filter(|_| setting.field.is_none());
     generic.map_or(setting.name().into(), |it| format!("the {it}"))
 }
 
 /// Returns the library-independent name of a duration setting, such as "lease". Returns `None` for
 /// other parameters.
-pub fn duration_name(key: &Key) -> Option<&'static str> {
+pub fn duration_name(key: &Key, service: ServiceKind) -> Option<&'static str> {
     Some(match key.name {
         name::LEASE => "lease",
         name::DEADLINE => "renewal deadline",
@@ -32,7 +33,7 @@ pub fn duration_name(key: &Key) -> Option<&'static str> {
         name::HOLD => "minimum hold",
         name::MAX_SESSION => "maximum session timeout",
         name::LOCK_DELAY => "lock-delay",
-        name::KEEPALIVE => "TCP keepalive",
+        name::KEEPALIVE => service_text(service).connection().idle_check,
         name::MAX_WAIT => "maximum wait",
         name::EVERY => "period",
         _ => return None,

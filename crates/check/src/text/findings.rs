@@ -9,7 +9,7 @@ use locksim_params::{Keyword, Params, Resolved, ranges, schema};
 use locksim_view::Resource;
 use locksim_view::text::library::{child_process_caveat, renewer_name, validation_error};
 use locksim_view::text::limits::{format_exact_nowrap, outage_condition, round_down, round_up};
-use locksim_view::text::{backend_name, capitalize};
+use locksim_view::text::{backend_name, capitalize, service_text};
 use serde::{Deserialize, Serialize};
 
 use super::changes::{describe_values, setting_name};
@@ -102,7 +102,9 @@ fn failover_sum(run: &Resolved, total: Duration) -> String {
         );
     };
     match profile.protocol {
-        Protocol::Connection(_) => add(1, profile.keepalive(), "TCP keepalive"),
+        Protocol::Connection(_) => {
+            add(1, profile.keepalive(), service_text(run.params().service).connection().idle_check)
+        }
         Protocol::Sessions(rules) if rules.grace_period == profile.granted_lease => {
             add(2, profile.granted_lease, "the TTL")
         }
@@ -168,7 +170,10 @@ impl Context<'_> {
             FindingId::InvalidSettings => self.invalid_settings(),
             FindingId::SharedConnection => wording(
                 "two clients can hold your lock at the same time",
-                "Behind PgBouncer in transaction pooling mode, they share the connection that holds the lock.",
+                format!(
+                    "Behind {} in transaction pooling mode, they share the connection that holds the lock.",
+                    service_text(self.params.service).connection().pool
+                ),
             ),
             FindingId::LeaseShorterThanWork => self.short_lease(),
             FindingId::RenewalTooSlow => wording(

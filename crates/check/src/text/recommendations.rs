@@ -35,10 +35,7 @@ impl FixText {
                 .iter()
                 .map(|lines| CodeSnippet::new("In your code", &lines.join("\n")))
                 .collect(),
-            notes: notes
-                .map(String::from)
-                .chain(left_open(&assessment.current, proposed))
-                .collect(),
+            notes: notes.chain(left_open(&assessment.current, proposed)).collect(),
             gain,
             costs: describe_tradeoffs(&assessment.current, proposed),
             query: proposed.query.print(),
@@ -96,8 +93,11 @@ fn left_open(current: &Diagnosis, proposed: &Diagnosis) -> Vec<String> {
 }
 
 /// Returns what the user has to know in order to change the setting `key`.
-fn notes_on_change(key: &'static Key, lock: &Params) -> impl Iterator<Item = &'static str> {
+fn notes_on_change(key: &'static Key, lock: &Params) -> impl Iterator<Item = String> {
     let is_own_code = lock.library_field(key).is_none();
+    let connection = service_text(lock.service).connection();
+    let bypass_pool =
+        format!("Connect directly, or run {} in session pooling mode.", connection.pool);
     let general = match key.name {
         name::RENEW if lock.renewal() == RenewalChoice::Off => {
             Some("A lease that outlasts the work needs no renewal to succeed.")
@@ -134,15 +134,14 @@ fn notes_on_change(key: &'static Key, lock: &Params) -> impl Iterator<Item = &'s
         name::POOL if lock.pool == PoolMode::Transaction => Some(
             "Keep that transaction open during the work, so that the pool cannot hand its connection to another client.",
         ),
-        name::POOL => Some("Connect directly, or run PgBouncer in session pooling mode."),
+        name::POOL => Some(bypass_pool.as_str()),
         name::MAX_SESSION if is_own_code => Some("Set maxSessionTimeout on every server."),
-        name::KEEPALIVE => {
-            Some("This is tcp_keepalives_idle + tcp_keepalives_count × tcp_keepalives_interval.")
-        }
+        name::KEEPALIVE => Some(connection.idle_check_settings),
         _ => None,
     };
     let applies = key != &schema::RENEW || lock.renewal() != RenewalChoice::Off;
-    general.into_iter().chain(lock.notes_on(NoteTopic::Change(key)).filter(move |_| applies))
+    let own = lock.notes_on(NoteTopic::Change(key)).filter(move |_| applies);
+    general.map(String::from).into_iter().chain(own.map(String::from))
 }
 
 /// Says that no durations meet the requirements, and what the best ones achieve.
@@ -202,7 +201,8 @@ impl AdviceText {
             ),
             name::HOLD | name::DEADLINE => format!("In your own code, set {}.", values()),
             name::POOL if lock.pool == PoolMode::Transaction => {
-                "Or use pg_advisory_xact_lock, which is released when its transaction ends.".into()
+                let name = service_text(lock.service).connection().transaction_lock;
+                format!("Or use {name}, which is released when its transaction ends.")
             }
             name::SHUTDOWN => {
                 "Against split brain, you can turn off ReleaseOnCancel instead.".into()
@@ -216,7 +216,7 @@ impl AdviceText {
         };
         let explanation = notes_on_change(key, lock)
             .filter(|note| !findings.iter().any(|finding| finding.explanation.contains(note)))
-            .collect::<Vec<&str>>()
+            .collect::<Vec<String>>()
             .join(" ");
         AdviceText { title, explanation, query: Some(advice.query.print()), example: None }
     }

@@ -9,6 +9,7 @@ mod properties;
 mod reader;
 mod report;
 mod support;
+mod terms;
 
 // Shared by path, because `locksim-test-support` must not depend on the view.
 #[path = "../../../view/tests/it/support/layout.rs"]

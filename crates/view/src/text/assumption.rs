@@ -3,7 +3,7 @@
 use locksim_analysis::assumption::{Assumption, Condition};
 
 use super::phrases::{format_approx, format_duration};
-use super::services::CONSUL_LOCK_CAVEAT;
+use super::services::{CONSUL_LOCK_CAVEAT, service_text};
 
 /// The warning that a fault of Patroni does not stop its database.
 pub(super) const PATRONI_CAVEAT: &str = "If only the Patroni process crashes or pauses, its PostgreSQL keeps \
@@ -124,7 +124,7 @@ fn condition_wording(condition: Condition) -> String {
         Condition::FastReconnect => "you make ioredis time out after 0.5 s and reconnect after 0.1 s (commandTimeout, socketTimeout, retryStrategy).",
         Condition::FirstAttempt => "using() acquires the lock on its first attempt (retries use up the duration).",
         Condition::KeepsLocks => "the service does not restart or fail over, which can lose the lock however brief it is.",
-        Condition::IdleConnection => "the holder runs no long query, and tcp_user_timeout is no longer than the TCP keepalive (which probes only an idle connection).",
+        Condition::IdleConnection(service) => service_text(service).connection().idle_check_condition,
         Condition::OneEndpoint => "Patroni reaches etcd through one proxy (with a list of members, its last attempt can come sooner).",
         Condition::StopsAtExpiry => "your code stops working if renewals fail for a full lease period.",
         Condition::StopsOnLoss => "your code stops working as soon as it learns that the lock is lost.",

@@ -16,6 +16,7 @@ use super::names::{
     format_instant, scenario_name, service_name, storage_check_name, workload_name,
 };
 use super::precision::format_exact;
+use super::{capitalize, service_text};
 
 /// Formats the value that the URL parameter `key` has in a run, for display.
 pub fn format_value(key: &Key, run: &Resolved) -> String {
@@ -69,7 +70,10 @@ pub fn describe_setting(key: &Key, run: &Resolved) -> String {
         }
         name::SHUTDOWN => "Clients release the lock on shutdown",
         name::DB_TIME => "The lock uses the database’s clock",
-        name::POOL => "PgBouncer uses transaction pooling",
+        name::POOL => {
+            let pool = capitalize(service_text(params.service).connection().pool);
+            return pool + " uses transaction pooling";
+        }
         name::TOKEN => "A Redis counter issues fencing tokens",
         name::RELEASE if params.release == ReleaseMode::Safe => {
             "Clients release the lock only if they own it"

@@ -25,6 +25,7 @@ pub static TEXT: ServiceText = ServiceText {
         leader_lost: "Chubby loses its master and is unavailable until it elects a new one.",
         leader_elected: "Chubby has a new master, which resets every lease to its full duration.",
     }),
+    connection: None,
     describe_in_doubt: Some(|client| {
         format!("Client {client}’s session is in jeopardy because its local lease has expired.")
     }),

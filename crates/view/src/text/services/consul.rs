@@ -32,6 +32,7 @@ pub static TEXT: ServiceText = ServiceText {
         leader_lost: "Consul loses its leader and is unavailable until it elects a new one.",
         leader_elected: "Consul has a new leader, which resets every session to its full TTL.",
     }),
+    connection: None,
     describe_in_doubt: None,
     manual_unlock: Some("Destroy its session."),
     limits_caveat: Some(

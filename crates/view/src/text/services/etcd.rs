@@ -27,6 +27,7 @@ pub static TEXT: ServiceText = ServiceText {
         leader_lost: "etcd loses its leader and is unavailable until it elects a new one.",
         leader_elected: "etcd has a new leader, which resets every lease to its full duration plus 1 s.",
     }),
+    connection: None,
     describe_in_doubt: None,
     manual_unlock: None,
     limits_caveat: None,

@@ -28,6 +28,7 @@ pub static TEXT: ServiceText = ServiceText {
         leader_lost: "The etcd cluster behind Kubernetes loses its leader, so requests go unanswered.",
         leader_elected: "Kubernetes is available again, but does not extend the Lease.",
     }),
+    connection: None,
     describe_in_doubt: None,
     manual_unlock: None,
     limits_caveat: Some(

@@ -40,6 +40,8 @@ pub struct ServiceText {
     pub mechanisms: MechanismText,
     /// The text for leader elections. `None` if the service has no leader.
     pub election: Option<ElectionText>,
+    /// The terms for a lock that lasts as long as a connection. `None` for any other protocol.
+    connection: Option<ConnectionText>,
     /// Describes the client library's warning that its session may have expired. `None` if the
     /// library gives no such warning.
     pub describe_in_doubt: Option<fn(ClientId) -> String>,
@@ -49,6 +51,36 @@ pub struct ServiceText {
     /// Instructions for manually releasing a dead client's lock. `None` if the lock expires before
     /// an operator could intervene.
     pub manual_unlock: Option<&'static str>,
+}
+
+/// The terms of a service whose lock lasts as long as a connection, for the middle of a sentence.
+pub struct ConnectionText {
+    /// The kind of lock, with its indefinite article.
+    pub lock: &'static str,
+    /// The mechanism that detects a silent client, without an article.
+    pub idle_check: &'static str,
+    /// A sentence that says which of the server's settings time that mechanism.
+    pub idle_check_settings: &'static str,
+    /// What the failover time assumes about that mechanism, with a final period.
+    pub idle_check_condition: &'static str,
+    /// The connection pool that is usually in front of the service.
+    pub pool: &'static str,
+    /// The lock that ends with its transaction.
+    pub transaction_lock: &'static str,
+}
+
+impl ServiceText {
+    /// Returns the terms for a lock on a connection, which are generic if the service has none.
+    pub fn connection(&self) -> &ConnectionText {
+        self.connection.as_ref().unwrap_or(&ConnectionText {
+            lock: "a lock on a connection",
+            idle_check: "idle detection",
+            idle_check_settings: "This is a setting of the server.",
+            idle_check_condition: "the holder’s connection is idle.",
+            pool: "the connection pool",
+            transaction_lock: "a transaction’s lock",
+        })
+    }
 }
 
 /// The clauses that name a service's mechanisms in explanations, captions and the log. Each is

@@ -1,6 +1,6 @@
 //! PostgreSQL-specific text.
 
-use super::{MechanismText, ServiceText};
+use super::{ConnectionText, MechanismText, ServiceText};
 
 pub static TEXT: ServiceText = ServiceText {
     name: "PostgreSQL",
@@ -22,6 +22,14 @@ pub static TEXT: ServiceText = ServiceText {
         expiry: super::lease_expires,
     },
     election: None,
+    connection: Some(ConnectionText {
+        lock: "an advisory lock",
+        idle_check: "TCP keepalive",
+        idle_check_settings: "This is tcp_keepalives_idle + tcp_keepalives_count × tcp_keepalives_interval.",
+        idle_check_condition: "the holder runs no long query, and tcp_user_timeout is no longer than the TCP keepalive (which probes only an idle connection).",
+        pool: "PgBouncer",
+        transaction_lock: "pg_advisory_xact_lock",
+    }),
     describe_in_doubt: None,
     manual_unlock: Some("Find its session in pg_locks and terminate it with pg_terminate_backend."),
     limits_caveat: Some(

@@ -22,6 +22,7 @@ pub static TEXT: ServiceText = ServiceText {
         expiry: super::lease_expires,
     },
     election: None,
+    connection: None,
     describe_in_doubt: None,
     manual_unlock: Some("Delete its key in Redis."),
     limits_caveat: None,

@@ -25,6 +25,7 @@ pub static TEXT: ServiceText = ServiceText {
         expiry: super::lease_expires,
     },
     election: None,
+    connection: None,
     describe_in_doubt: None,
     manual_unlock: Some("Set lock_until in the lock’s row to the current time."),
     limits_caveat: None,

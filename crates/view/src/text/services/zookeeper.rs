@@ -28,6 +28,7 @@ pub static TEXT: ServiceText = ServiceText {
         leader_lost: "ZooKeeper loses its leader, and the remaining servers close all client connections.",
         leader_elected: "ZooKeeper has a new leader, which resets every session to its full timeout.",
     }),
+    connection: None,
     describe_in_doubt: Some(|client| {
         format!(
             "Client {client} is disconnected from ZooKeeper. Its library cannot tell whether it \

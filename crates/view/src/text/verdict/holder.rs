@@ -12,6 +12,7 @@ use locksim_model::{ClientId, Extent, FaultKind, OutageMode, Target};
 
 use super::expiry::lost_release;
 use super::{VerdictWriter, sentence};
+use crate::text::capitalize;
 use crate::text::faults::{fault_clause, fault_noun, message_name};
 use crate::text::names::{format_thousands, nowrap_duration, server_name};
 use crate::text::phrases::{format_approx, format_duration, spell_number};
@@ -224,6 +225,7 @@ impl VerdictWriter<'_> {
 
     pub(super) fn lock_end(&self, holder: ClientId, end: LockEnd) -> String {
         let (mechanisms, backend) = (&self.service.mechanisms, self.service.backend);
+        let connection = self.service.connection();
         let (clock, lease) = (clock_clause(self.setup), self.lease());
         match end {
             LockEnd::Expired { cause, timer } => self.expiry(holder, cause, timer),
@@ -263,10 +265,13 @@ impl VerdictWriter<'_> {
                 format!("{holder}’s lock is revoked, say by an operator, and nobody tells {holder}")
             }
             LockEnd::ConnectionClosed => format!(
-                "{holder}’s connection closes. An advisory lock lasts only as long as its connection, so {backend} frees it immediately"
+                "{holder}’s connection closes. {} lasts only as long as its connection, so {backend} frees it immediately",
+                capitalize(connection.lock)
             ),
             LockEnd::KeepaliveTimeout => format!(
-                "an advisory lock has no lease, so it stays held until TCP keepalive closes the connection after {}",
+                "{} has no lease, so it stays held until {} closes the connection after {}",
+                connection.lock,
+                connection.idle_check,
                 format_duration(self.setup.profile().keepalive())
             ),
             LockEnd::ConnectionReused => {
@@ -356,6 +361,7 @@ impl VerdictWriter<'_> {
 
     fn protection(&self, holder: ClientId, protection: Protection) -> String {
         let (mechanisms, backend) = (&self.service.mechanisms, self.service.backend);
+        let connection = self.service.connection();
         let (clock, lease) = (clock_clause(self.setup), self.lease());
         match protection {
             Protection::LongerLease { kind, renews } => {
@@ -385,7 +391,9 @@ impl VerdictWriter<'_> {
                 self.renewer
             ),
             Protection::Keepalive => format!(
-                "an advisory lock has no lease. {backend} notices a silent client only through TCP keepalive, which takes {}",
+                "{} has no lease. {backend} notices a silent client only through {}, which takes {}",
+                connection.lock,
+                connection.idle_check,
                 format_duration(self.setup.profile().keepalive())
             ),
             Protection::Undisturbed => format!("nothing interrupts {holder}’s work"),
@@ -424,7 +432,7 @@ impl VerdictWriter<'_> {
                 format!("{holder} still has its key on a majority of the servers")
             }
             Protection::Connection => {
-                format!("an advisory lock has no lease, and {holder}’s connection stays open")
+                format!("{} has no lease, and {holder}’s connection stays open", connection.lock)
             }
             Protection::Leaked => {
                 format!(

@@ -205,7 +205,8 @@ impl VerdictWriter<'_> {
                 format!("the minimum hold is {}", format_duration(setup.workload.min_hold()))
             }
             DowntimeCause::Keepalive => format!(
-                "TCP keepalive takes {} to detect the unresponsive host",
+                "{} takes {} to detect the unresponsive host",
+                self.service.connection().idle_check,
                 format_duration(profile.keepalive())
             ),
             DowntimeCause::LockDelay => {
