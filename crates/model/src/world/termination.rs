@@ -137,7 +137,7 @@ impl World {
         }
         let (holder, never_expires) = (&self.clients[id.index()], !self.profile().expires());
         match holder.status() {
-            Hung => never_expires || holder.keeps_renewing(self.now) && !self.may_lapse(),
+            Hung => never_expires || holder.keeps_renewing(self.now) && !self.may_lapse(id),
             Exited => never_expires,
             // The client does not know that it holds the lock, and will never find out unless the
             // grant is still in flight.
@@ -149,9 +149,11 @@ impl World {
 
     /// Returns whether a holder that keeps renewing can still lose its lock. If its renewals are
     /// only just in time, jitter decides each of them anew.
-    fn may_lapse(&self) -> bool {
+    fn may_lapse(&self, holder: ClientId) -> bool {
         let setup = self.setup();
-        self.has_lapsing_key() || !setup.jitter.is_zero() && setup.can_renew_too_late()
+        self.has_lapsing_key()
+            || self.lapses_by_rival_clock(holder)
+            || !setup.jitter.is_zero() && setup.can_renew_too_late()
     }
 
     /// Returns whether a holder's key expires between its renewals. Even if each renewal recreates
@@ -160,6 +162,21 @@ impl World {
         let (setup, profile) = (self.setup(), self.profile());
         matches!(profile.protocol, Protocol::Keys(_))
             && setup.renewal_interval() > profile.granted_lease
+    }
+
+    /// Returns whether a rival's clock is so far ahead of that of `holder` that, by this clock, the
+    /// lease expires between two renewals. Clocks stay apart after their faults have ended.
+    fn lapses_by_rival_clock(&self, holder: ClientId) -> bool {
+        let (setup, profile) = (self.setup(), self.profile());
+        let reading = |id: ClientId| self.clients[id.index()].clock().reading_at(self.now);
+        let sees_expiry = |rival: ClientId| {
+            let lead = reading(rival).since(reading(holder));
+            !lead.is_zero() && lead + setup.max_renewal_gap() > profile.granted_lease
+        };
+        profile.uses_client_clocks()
+            && self
+                .clients_in(&[Idle, Waiting])
+                .any(|id| sees_expiry(id) && !self.is_locked_out(id))
     }
 
     /// Returns whether a job resumes only if a timer happens to fire before a hung holder recreates
@@ -299,10 +316,11 @@ impl RunStatus for World {
         let last_fault = self.faults.last_activity.unwrap_or_default();
         let is_stable = |id: ClientId| self.clients[id.index()].is_stable_leader(last_fault);
         !self.config.can_expire_without_fault
-            && self
-                .service
-                .holder()
-                .is_some_and(|id| self.clients[id.index()].is_between_updates() && is_stable(id))
+            && self.service.holder().is_some_and(|id| {
+                self.clients[id.index()].is_between_updates()
+                    && is_stable(id)
+                    && !self.lapses_by_rival_clock(id)
+            })
             && self.clients_in(&[Working]).all(|id| is_stable(id) || self.is_stale_forever(id))
             && !self.is_split_brain_settling()
     }

@@ -37,6 +37,9 @@ fn finished_runs() -> impl Iterator<Item = (Params, Trace)> {
         // B is elected after its library has given up on the session.
         "workload=leader&scenario=custom&lease=4&work=0&latency=0&starts=0.052&recheck=off\
          &faults=forget:service:read~1.25:5.55436",
+        // A's clock is behind, so its next renewal shortens the lease for everyone else.
+        "service=shedlock&workload=leader&scenario=custom&storage=transaction&work=0.75&clients=5\
+         &faults=lose:redis1-A:checked~2,stop:B:write~1.25,back:A:write~1.75:4",
     ];
     let regressions = regressions.map(|query| *resolve_query(query).params());
     let runs =
