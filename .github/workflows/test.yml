@@ -5,7 +5,8 @@ on:
     branches: [main]
   pull_request:
   workflow_dispatch:
-  # The weekly run picks up new advisories and runs the exhaustive sweeps with a new seed.
+  # The weekly run picks up new advisories, and runs all sweeps in full. Their seed is fixed, so a
+  # failure is a regression. new-seeds.yml tries other inputs.
   schedule:
     - cron: "17 4 * * 1"
 
@@ -38,8 +39,6 @@ jobs:
       - uses: actions/checkout@v7
       - uses: ./.github/actions/setup
       - run: cargo xtask test --exhaustive
-        env:
-          PROPTEST_RNG_SEED: ${{ github.run_id }}
 
   dependencies:
     runs-on: ubuntu-latest
@@ -174,24 +173,3 @@ jobs:
       - uses: actions/checkout@v7
       - uses: ./.github/actions/setup
       - run: cargo xtask test --only snippets,conformance
-
-  # A new seed each week. The model has known differences, so a miss is reported without failing the
-  # workflow. These libraries need neither Go nor conda-forge. A clock jump writes to the server's
-  # memory, which requires SYS_PTRACE.
-  campaign:
-    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
-    runs-on: ubuntu-latest
-    continue-on-error: true
-    container:
-      image: rust:1.95-bookworm
-      options: --init --cap-add=SYS_PTRACE --shm-size=2g
-    timeout-minutes: 60
-    steps:
-      - uses: actions/checkout@v7
-      - uses: ./.github/actions/setup
-      - run: cargo xtask conformance fuzz --seed "$GITHUB_RUN_ID" --runs 60 redis-py redisson node-redlock shedlock curator
-      - if: failure()
-        uses: actions/upload-artifact@v6
-        with:
-          name: campaign
-          path: target/campaigns

@@ -22,6 +22,7 @@ pub enum Command {
     Codegen,
     Styles,
     Test(SuiteSelection),
+    Sweep { kind: SweepKind, seed: u64 },
     Browser { arguments: Vec<String> },
     Hosts { arguments: Vec<String> },
     Conformance { arguments: Vec<String> },
@@ -44,6 +45,10 @@ impl Invocation {
                 skip: values(options, "skip"),
                 exhaustive: options.get_flag("exhaustive"),
             }),
+            Some(("sweep", options)) => Command::Sweep {
+                kind: values(options, "KIND")[0],
+                seed: values(options, "SEED")[0],
+            },
             Some(("browser", rest)) => Command::Browser { arguments: values(rest, "ARGUMENTS") },
             Some(("hosts", rest)) => Command::Hosts { arguments: values(rest, "ARGUMENTS") },
             Some(("conformance", rest)) => {
@@ -86,6 +91,10 @@ fn interface() -> clap::Command {
                 suites("skip", "Leave out these suites").hide_possible_values(true),
                 flag("exhaustive", "Run the native sweeps on all inputs instead of a sample"),
             ]),
+        command("sweep", "Run one kind of sweep in full, on the inputs of another seed").args([
+            Arg::new("KIND").required(true).value_parser(value_parser!(SweepKind)),
+            Arg::new("SEED").help("Any number").required(true).value_parser(value_parser!(u64)),
+        ]),
         command("browser", "Test the site in dist/ with Chromium")
             .arg(forwarded("Arguments for Playwright").last(true)),
         command("hosts", "Test the embed snippets from dist/ in real static site generators")
@@ -106,6 +115,27 @@ fn interface() -> clap::Command {
         .subcommands(subcommands)
         .subcommand_required(true)
         .arg_required_else_help(true)
+}
+
+/// A group of sweeps whose failures mean the same.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum SweepKind {
+    Soundness,
+    Presentation,
+}
+
+impl ValueEnum for SweepKind {
+    fn value_variants<'a>() -> &'a [SweepKind] {
+        &[SweepKind::Soundness, SweepKind::Presentation]
+    }
+
+    fn to_possible_value(&self) -> Option<PossibleValue> {
+        let (name, help) = match self {
+            SweepKind::Soundness => ("soundness", "Fails on a crash or a false result"),
+            SweepKind::Presentation => ("presentation", "Lists blemishes of style, layout or pace"),
+        };
+        Some(PossibleValue::new(name).help(help))
+    }
 }
 
 /// A group of checks with the same prerequisites.
@@ -199,6 +229,7 @@ mod tests {
     #[test]
     fn every_subcommand_parses_and_accepts_verbose() {
         for name in interface().get_subcommands().map(clap::Command::get_name) {
+            let name = if name == "sweep" { "sweep soundness 7" } else { name };
             let lines = [name.into(), format!("{name} --verbose"), format!("-v {name}")];
             let is_verbose = lines.map(|line| invocation(&line).map(|parsed| parsed.is_verbose));
             assert_eq!(is_verbose, [Some(false), Some(true), Some(true)], "{name}");
@@ -248,6 +279,7 @@ mod tests {
             "serve --port 99999",
             "build now",
             "browser size",
+            "sweep soundness",
         ] {
             assert_eq!(parse(line), None, "{line:?} was accepted");
         }

@@ -59,6 +59,7 @@ fn run(command: &Command) -> Result<()> {
         Command::Codegen => site::codegen(&sh),
         Command::Styles => styles::write_sheets(&sh),
         Command::Test(selection) => suites::run(&sh, selection),
+        Command::Sweep { kind, seed } => suites::sweep(&sh, *kind, *seed),
         Command::Browser { arguments } => browser::run_playwright(&sh, arguments),
         Command::Hosts { arguments } => browser::test_hosts(&sh, arguments),
         Command::Conformance { arguments } => conformance::run(&sh, arguments),

@@ -25,6 +25,16 @@ pub fn passed_tests(output: &str) -> usize {
     output.lines().filter_map(count).sum()
 }
 
+/// Returns a Markdown section for each test that Cargo reports as failed, with what it has printed.
+pub fn failed_tests(output: &str) -> String {
+    let section = |text: &str| {
+        let (name, rest) = text.split_once(" stdout ----\n")?;
+        let printed = rest.split("\nfailures:\n").next()?.trim();
+        Some(format!("\n### {name}\n\n```text\n{printed}\n```\n"))
+    };
+    output.split("\n---- ").skip(1).filter_map(section).collect()
+}
+
 /// Removes the text that a terminal would have overwritten after a carriage return.
 pub fn without_progress_bars(output: &str) -> String {
     output.lines().flat_map(|line| [line.rsplit('\r').next().unwrap_or(line), "\n"]).collect()
@@ -55,6 +65,14 @@ mod tests {
         ];
         assert_eq!(lines.map(passed_tests), [7, 30, 0, 9]);
         assert_eq!(passed_tests(&lines.join("\n")), 46);
+    }
+
+    #[test]
+    fn each_failed_test_is_listed_with_its_output() {
+        let output = "failures:\n\n---- a stdout ----\n?lease=1\n\n---- b stdout ----\n?work=2\n\n\
+                      failures:\n    a\n    b\n";
+        let expected = "\n### a\n\n```text\n?lease=1\n```\n\n### b\n\n```text\n?work=2\n```\n";
+        assert_eq!(failed_tests(output), expected);
     }
 
     #[test]

@@ -1,15 +1,15 @@
 //! Runs the project’s test suites.
 
-use std::env;
 use std::time::Instant;
+use std::{env, fs};
 
 use anyhow::{Result, ensure};
-use xshell::{Shell, cmd};
+use xshell::{Cmd, Shell, cmd};
 
-use crate::command::{Suite, SuiteSelection};
+use crate::command::{Suite, SuiteSelection, SweepKind};
 use crate::packages::MissingPrerequisite;
 use crate::step::{format_duration, step, test_step};
-use crate::{browser, conformance, lint, site};
+use crate::{browser, conformance, lint, output, site};
 
 const OTHER_COMMANDS: &str = "Other commands:
   cargo xtask test --only slow    runs the slow tests, and those of the site and the architecture
@@ -23,16 +23,60 @@ const OTHER_COMMANDS: &str = "Other commands:
 const NOT_EVERYDAY: [&str; 4] =
     ["lock-simulator", "locksim-harness", "xtask-bindgen", "xtask-split"];
 
+/// The filters on test names that select the sweeps of style, layout and pacing. Every other test
+/// belongs to soundness.
+const PRESENTATION: [&str; 7] = [
+    "layout_defect",
+    "no_overlapping_labels",
+    "stay_small",
+    "texts_fit",
+    "pace::",
+    "log_is_bounded",
+    "alt_text_length",
+];
+
+fn cargo_test(sh: &Shell, is_exhaustive: bool) -> Cmd<'_> {
+    let sweeps = is_exhaustive.then_some("--config=.cargo/sweeps.toml");
+    cmd!(sh, "cargo test --locked {sweeps...}")
+}
+
+fn everyday_tests(sh: &Shell, is_exhaustive: bool) -> Cmd<'_> {
+    let excluded = NOT_EVERYDAY.into_iter().flat_map(|package| ["--exclude", package]);
+    cargo_test(sh, is_exhaustive).arg("--workspace").args(excluded)
+}
+
+/// Runs one kind of sweep on all inputs of `seed`. A blemish of presentation is listed, in the
+/// summary of a GitHub job too, but is not an error.
+pub fn sweep(sh: &Shell, kind: SweepKind, seed: u64) -> Result<()> {
+    let tests = || everyday_tests(sh, true).env("PROPTEST_RNG_SEED", seed.to_string());
+    step("Compiling the sweeps", |log| log.run(tests().args(["--tests", "--no-run"])))?;
+    let options = ["--tests", "--no-fail-fast", "--", "--include-ignored", "--skip=install::tests"];
+    let tests = tests().env("RUST_BACKTRACE", "0").args(options);
+    let summary = match kind {
+        SweepKind::Soundness => {
+            let others = PRESENTATION.map(|filter| format!("--skip={filter}"));
+            format!("{} tests passed.\n", test_step("Soundness", tests.args(others))?)
+        }
+        SweepKind::Presentation => step("Presentation", |log| {
+            let result = log.run(tests.args(PRESENTATION));
+            let failures = output::failed_tests(&log.text());
+            // A test program that dies names no failed test.
+            if failures.is_empty() {
+                result?;
+            }
+            Ok(format!("{} tests passed.\n{failures}", output::passed_tests(&log.text())))
+        })?,
+    };
+    let summary = format!("Seed {seed}: {summary}");
+    print!("\n{summary}");
+    Ok(env::var_os("GITHUB_STEP_SUMMARY").map_or(Ok(()), |path| fs::write(path, summary))?)
+}
+
 impl Suite {
     /// Runs the suite. Returns the number of its tests, if it counts them.
     fn run(self, sh: &Shell, selection: &SuiteSelection) -> Result<Option<usize>> {
         let uncounted = |()| None;
-        let sweeps = selection.exhaustive.then_some("--config=.cargo/sweeps.toml");
-        let cargo_test = || cmd!(sh, "cargo test --locked {sweeps...}");
-        let everyday = || {
-            let excluded = NOT_EVERYDAY.into_iter().flat_map(|package| ["--exclude", package]);
-            cargo_test().arg("--workspace").args(excluded)
-        };
+        let everyday = || everyday_tests(sh, selection.exhaustive);
         match self {
             Suite::Native => {
                 step("Compiling the native tests", |log| log.run(everyday().arg("--no-run")))?;
@@ -47,7 +91,7 @@ impl Suite {
                 test_step("Native tests", tests.arg("--").args(skipped).args(slow)).map(Some)
             }
             Suite::Slow => {
-                let package = |name| cargo_test().args(["--package", name]);
+                let package = |name| cargo_test(sh, selection.exhaustive).args(["--package", name]);
                 let ignored = everyday().args(["--tests", "--", "--ignored"]);
                 Ok(Some(
                     test_step("Tests of the prerendered site", package("lock-simulator"))?

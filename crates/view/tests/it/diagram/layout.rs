@@ -28,7 +28,7 @@ const SIZES: [(f64, Layout); 7] = [
     (360.0, Layout::Sidebar),
 ];
 
-fn check_story(run: &Run, story: &Story, verdict: &Verdict) -> Result<(), String> {
+fn check_story(story: &Story) -> Result<(), String> {
     // A very long story keeps two keyframes of each of the ten kinds, and its last.
     if story.keyframes.len() > 21 {
         return Err(format!("the story has {} captions", story.keyframes.len()));
@@ -36,12 +36,6 @@ fn check_story(run: &Run, story: &Story, verdict: &Verdict) -> Result<(), String
     let long = story.keyframes.iter().find(|keyframe| keyframe.caption.chars().count() > 100);
     if let Some(keyframe) = long {
         return Err(format!("a long caption: {}", keyframe.caption));
-    }
-    // The simulator counts lost updates, and the analysis separately works out whose writes were
-    // overwritten. The two results must agree.
-
-    if (run.trace.outcome.lost_updates > 0) == run.overwritten_clients().is_empty() {
-        return Err(format!("{verdict:?}"));
     }
     Ok(())
 }
@@ -77,7 +71,7 @@ fn check_layout(run: &Run, story: &Story, verdict: &Verdict) -> Result<(), Strin
 
 fn check_run(run: &Run) -> Result<(), String> {
     let (story, verdict) = (Story::new(run), verdict_of(run));
-    check_story(run, &story, &verdict).and_then(|()| check_layout(run, &story, &verdict))
+    check_story(&story).and_then(|()| check_layout(run, &story, &verdict))
 }
 
 /// The farthest that other shapes may push a marker from its event in a random run, in pixels.

@@ -1,8 +1,14 @@
-//! Tests that every way of building a scene produces the same result.
+//! Tests that every way of building a scene produces the same result, and that none panics.
 
+use std::panic::catch_unwind;
+
+use locksim_analysis::snapshot::Snapshot;
 use locksim_params::Query;
-use locksim_test_support::{any_setups, query_string, sample, sweep};
-use locksim_view::diagram::{PendingScene, Placement, Scene, SceneSpec};
+use locksim_test_support::{any_setups, mixed_setups, query_string, sample, sweep};
+use locksim_view::cards::{Cards, has_cards};
+use locksim_view::diagram::{
+    DrawOptions, HandleKind, Layout, PendingScene, Placement, Scene, SceneSpec, draw,
+};
 
 use crate::support::lesson_queries;
 
@@ -44,4 +50,29 @@ fn try_quick_succeeds_for_lesson_runs_but_not_for_two_day_run() {
         |query: Query| Scene::try_quick(SceneSpec::of(&query.resolve()), Placement::Page).is_some();
     assert!(lesson_queries().all(|query| is_quick(*query)));
     assert!(!is_quick(*Query::parse(LONG_QUERY).0));
+}
+
+#[test]
+#[ignore = "slow: run by `cargo xtask test --only slow`"]
+fn random_runs_render_without_a_panic() {
+    for params in sample(mixed_setups()).take(sweep::input_count(5_000)) {
+        let render = || {
+            let scene = Scene::new(params.resolve());
+            let (run, story) = (&scene.run, scene.story());
+            // The model counts lost updates, and the analysis separately works out whose they are.
+            assert_eq!(run.trace.outcome.lost_updates == 0, run.overwritten_clients().is_empty());
+            for (width, layout) in [(288.0, Layout::Phone), (1_080.0, Layout::Wide)] {
+                scene.marked_diagram(&HandleKind::ALL, width);
+                let playhead = story.playhead_at(story.duration_ms / 2.0, &scene.axis(width));
+                draw(
+                    run,
+                    &DrawOptions { playhead: Some(&playhead), ..DrawOptions::new(width, layout) },
+                );
+                if has_cards(run.setup()) {
+                    Cards::of(run, &Snapshot::of(run, playhead.now.at));
+                }
+            }
+        };
+        assert!(catch_unwind(render).is_ok(), "?{}", query_string(&params));
+    }
 }
