@@ -127,7 +127,7 @@ fn paths_mentioned_in_docs_exist() {
                 || directories.iter().any(|it| name.starts_with(it)))
     };
     let mut missing = Vec::new();
-    for document in ["ARCHITECTURE.md", "CONTRIBUTING.md", "README.md"] {
+    for document in ["ARCHITECTURE.md", "CONTRIBUTING.md", "README.md", "docs/testing.md"] {
         let text = fs::read_to_string(root().join(document)).expect("the document is readable");
         let names = text.split('`').skip(1).step_by(2).filter(is_path);
         let absent = names.filter(|name| !paths.iter().any(|path| path.ends_with(name)));
