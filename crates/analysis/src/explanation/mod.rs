@@ -82,7 +82,9 @@ fn build_explanation(run: &Run, budget: &StepBudget) -> Explanation {
     let mut stated = headline.topics(downtime.as_ref().and_then(|downtime| downtime.last_tenure));
 
     // A late write that does no damage is reported as luck, and not as a violation.
-    if !diagnosis.class.is_violation() || ending::unguarded_write(run).is_some() {
+    if !diagnosis.class.is_violation()
+        || ending::unguarded_write(run).is_some_and(|write| write.is_late)
+    {
         stated.push(Topic::Violation(Property::LateWrite));
     }
     topic::remove_repeats(stated, &mut chain, &mut notes);
