@@ -37,7 +37,7 @@ pub use scene::{HandleDrag, Markers, Placement, Scene, SceneOptions, SceneSpec, 
 pub use shape::{Align, Font, Shape, Stroke, Style, Text};
 pub use slider::{snap_to_step, value_after_key_press};
 pub(crate) use story::{FLIGHT_MS, ease};
-pub use story::{InFlightMessage, Keyframe, KeyframeKind, Playhead, Story};
+pub use story::{InFlightMessage, Keyframe, KeyframeKind, Playhead, Story, select_keyframes};
 pub use svg::{adaptive_svg_file, svg};
 pub use timeline::{
     ComparedRun, Diagram, DrawOptions, Handle, HandleKind, HandlePosition, Lane, Lanes, Layout,

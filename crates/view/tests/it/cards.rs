@@ -10,8 +10,8 @@ use locksim_test_support::{mixed_setups, query_string, resolve_query, sample, sw
 use locksim_view::cards::{Cards, Condition, Emphasis, Flights, Phrase, Sheet, has_cards};
 use locksim_view::diagram::live::{LivePause, can_pause, stand_in};
 use locksim_view::diagram::{
-    ColorRole, DrawOptions, Layout, Playhead, Scene, Shape, Story, axis, draw, palette::Shade,
-    text_width,
+    ColorRole, DrawOptions, Keyframe, Layout, Playhead, Scene, Shape, Story, axis, draw,
+    palette::Shade, select_keyframes, text_width,
 };
 
 use crate::support::menus::menu_runs;
@@ -283,10 +283,10 @@ fn delayed_write_waits_on_its_way_and_rejected_write_bounces() {
 /// Asserts that no caption appears before the playhead, and so the cards, have reached its event.
 fn assert_captions_follow_results(
     run: &Run,
+    mut results: Vec<Keyframe>,
     duration_ms: f64,
     playhead_at: impl Fn(f64) -> Playhead,
 ) {
-    let mut results = Story::new(run).keyframes;
     let mut frames: Vec<Playhead> =
         (0..duration_ms as u32).step_by(16).map(|ms| playhead_at(ms.into())).collect();
     frames.dedup_by(|next, first| next.caption == first.caption);
@@ -311,13 +311,21 @@ fn assert_captions_follow_results(
 fn caption_does_not_precede_its_result() {
     let renews_last =
         resolve_query("service=redlock&scenario=hang&lease=2.309&renew=work&starts=2");
-    for run in runs().chain([Run::of(&renews_last)]) {
+    // A live pause shows the expiries that this long story leaves out.
+    let many_expiries = resolve_query(
+        "service=kubernetes&storage=fencing&check=on&retry-work=on&latency=1200.489&jitter=3627.217&seed=1759087044",
+    );
+    for run in runs().chain([renews_last, many_expiries].iter().map(Run::of)) {
         let (story, axis) = (Story::new(&run), axis(&[&run], 1_080.0, Layout::Wide));
-        assert_captions_follow_results(&run, story.duration_ms, |ms| story.playhead_at(ms, &axis));
+        assert_captions_follow_results(&run, story.keyframes.clone(), story.duration_ms, |ms| {
+            story.playhead_at(ms, &axis)
+        });
         if can_pause(&run) {
             let run = Run::of(&stand_in(&run.resolved));
             let live = LivePause::new(&run).expect("the stand-in reaches its pause");
-            assert_captions_follow_results(&run, live.duration_ms, |ms| live.playhead_at(ms));
+            assert_captions_follow_results(&run, select_keyframes(&run), live.duration_ms, |ms| {
+                live.playhead_at(ms)
+            });
         }
     }
 }

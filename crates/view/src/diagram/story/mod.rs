@@ -10,7 +10,7 @@ mod timing;
 
 use std::ops::Range;
 
-pub(super) use keyframes::select_keyframes;
+pub use keyframes::select_keyframes;
 use locksim_analysis::Run;
 use locksim_analysis::snapshot::Moment;
 use locksim_model::{ClientId, Time};
