@@ -218,7 +218,8 @@ impl Query {
         ));
         let (mut fencing, mut compare) = (None, None);
         for (name, value) in form_urlencoded::parse(text.as_bytes()) {
-            match KEYS.iter().find(|key| key.name == Scope::Key.canonical(&name)) {
+            let current = Scope::Key.canonical(&name);
+            match KEYS.iter().find(|key| key.name == current) {
                 None if name.is_empty() && value.is_empty() => {}
                 None if name == schema::FENCING_ALIAS => {
                     match schema::value::parse_switch(&value) {
@@ -238,6 +239,10 @@ impl Query {
                 None if name == schema::COMPARE => {
                     parser.mark_seen(schema::COMPARE);
                     compare = Some(value);
+                }
+                // Such a notice is only counted, and the search for a typo is slow.
+                None if parser.notices.len() >= MAX_NOTICES => {
+                    parser.notices.push(Notice::unknown_key(&name, None))
                 }
                 None => parser.notices.push(PageKeys::of_run().unknown_key(&name)),
                 Some(key) => parser.parse_key(key, &value),

@@ -64,6 +64,8 @@ impl PageKeys {
         let distance = |key: &&str| match normalize(key) {
             _ if name.strip_suffix(key).is_some_and(|rest| rest.ends_with("amp;")) => 0,
             key if key.len() < MIN_TYPO_LEN => usize::MAX,
+            // The distance from a very long name takes long to compute.
+            key if typed.chars().nth(key.len() + 1).is_some() => usize::MAX,
             key => strsim::osa_distance(&key, &typed),
         };
         keys.min_by_key(distance).filter(|key| distance(key) <= 1)
