@@ -139,6 +139,12 @@ impl World {
         match holder.status() {
             Hung => never_expires || holder.keeps_renewing(self.now) && !self.may_lapse(id),
             Exited => never_expires,
+            // A reentrant lock lets its holder back in.
+            Idle | Waiting
+                if self.setup().client_rules.keys().is_reentrant && !self.is_locked_out(id) =>
+            {
+                false
+            }
             // The client does not know that it holds the lock, and will never find out unless the
             // grant is still in flight.
             Idle | Waiting => never_expires && self.network.is_idle() && !holder.awaits_reply(),
