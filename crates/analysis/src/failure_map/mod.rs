@@ -14,6 +14,7 @@ mod probe;
 mod site;
 mod statement;
 
+use locksim_model::engine::World;
 use locksim_model::search::{Bounds, SearchSpace};
 use locksim_model::{Duration, Fault, Setup, Time, Trace};
 use locksim_params::ranges;
@@ -137,6 +138,9 @@ impl Mapper {
                 let mut bisection = Bisection::new(search_bound);
                 bisection
                     .include((1..steps).map(|step| (active * step / steps).round_up(PRECISION)));
+                if !setup.jitter.is_zero() {
+                    bisection.include(durations_up_to_steps(&base.setup, fault, search_bound));
+                }
                 Sweep { site, fault, bisection }
             };
             site.candidates(&base).into_iter().map(sweep)
@@ -225,6 +229,24 @@ impl Mapper {
         };
         Strip { site, bands: starts.iter().zip(ends).map(band).collect() }
     }
+}
+
+/// Returns the durations with which `fault` ends at each of the first steps of the other clients.
+/// With jitter, each of those gives every later message another delay, and so can be a run apart.
+fn durations_up_to_steps(base: &Setup, fault: Fault, longest: Duration) -> Vec<Duration> {
+    let with = |duration| base.with_faults([fault.with_amount(duration)]);
+    let Some(start) =
+        Trace::of(&with(PRECISION)).causes.faults.first().map(|observed| observed.span.from)
+    else {
+        return Vec::new();
+    };
+    let mut world = World::new(&with(longest));
+    let steps = std::iter::from_fn(|| {
+        let at = world.next_event_time()?;
+        world.step(&mut ()).is_continue().then(|| at.since(start).round_up(PRECISION))
+    });
+    let within = steps.filter(|duration| !duration.is_zero() && *duration < longest);
+    within.take(AXIS_STEPS as usize).collect()
 }
 
 /// Returns the multiples of `step` in `from..end`, or else the roundest duration in that range.

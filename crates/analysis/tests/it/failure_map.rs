@@ -138,11 +138,13 @@ fn map_has_each_loss_that_search_finds_and_others_only_between_steps() {
         ..Bounds::default()
     };
     let (mut with_loss, mut without) = (0, 0);
-    // Only pauses of 57.69 s to 57.82 s, and of 0.587 s to 0.62 s, lose data.
+    // Only pauses of 57.69 s to 57.82 s, of 0.587 s to 0.62 s, and of about 0.25 s lose data.
     let narrow = [
         "service=kubernetes&renew=on&check=on&retry-work=on&jitter=5000&seed=1646822624&clock=slew&slew=83333",
         "service=zookeeper&scenario=custom&lease=0.75&retry-work=on&work=1.522482&hold=2.447\
          &interval=1.647&deadline=2.1&latency=250&seed=3292166384&starts=0.75&tick=0.523",
+        "service=shedlock&scenario=overrun&renew=off&check=on&abort=on&clients=4&jitter=1145\
+         &seed=1203805107&release=naive",
     ];
     for run in random_runs(400).chain(narrow.map(resolve_query)) {
         let map = FailureMap::of(run.setup());
