@@ -202,7 +202,12 @@ fn steps_are_in_the_order_of_time_and_point_to_their_events() {
     let tie = resolve_query(
         "scenario=clock-jump&renew=off&retry-work=on&work=20.224&clients=4&latency=5000",
     );
-    for params in sample(any_setups()).take(sweep::input_count(5_000)).chain([*tie.params()]) {
+    // The library silently reacquires a revoked lock, so that tenure has no acquisition of its own.
+    let reacquired = resolve_query(
+        "service=kubernetes&workload=cron&scenario=revoke&lease=2.212&abort=on&work=1.573621&every=1.766141&hold=2.25",
+    );
+    let listed = [tie, reacquired].map(|run| *run.params());
+    for params in sample(any_setups()).take(sweep::input_count(5_000)).chain(listed) {
         let run = Run::of(&params.resolve());
         let (Explanation { chain, diagnosis, .. }, query) = (explain(&run), query_string(&params));
         assert!(chain.steps.is_sorted_by_key(|step| step.event), "{query}");

@@ -168,7 +168,10 @@ impl<'a> Holder<'a> {
     }
 
     fn acquisition(&self, disruption: Disruption) -> Option<Step> {
-        let event = self.run.acquired_event(self.tenure).filter(|_| self.is_used())?;
+        // If the library has reacquired the lock silently, the next such event is that of a later job.
+        let is_own = |event: &usize| self.attempt.includes(&self.run.trace.events[*event]);
+        let event =
+            self.run.acquired_event(self.tenure).filter(is_own).filter(|_| self.is_used())?;
         Some(Step { event, kind: StepKind::Disruption(self.client, disruption) })
     }
 
