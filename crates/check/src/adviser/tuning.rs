@@ -45,7 +45,9 @@ impl Tuning {
     pub fn with_shorter_intervals(self) -> impl Iterator<Item = Tuning> {
         let is_shorter = move |interval: &Duration| {
             is_configurable(self.lock.params(), &schema::INTERVAL)
-                && *interval < self.lock.setup().renewal_interval()
+                && (*interval < self.lock.setup().renewal_interval()
+                    // An automatic interval grows with the lease, however short it is now.
+                    || *interval == SECOND && self.lock.params().interval.is_none())
         };
         let intervals = [5, 2, 1].map(Duration::from_secs).into_iter().filter(is_shorter);
         intervals.map(move |max_interval| Tuning { max_interval, ..self })
@@ -105,7 +107,8 @@ impl Tuning {
         };
         let third =
             DurationGrid::coarse(SECOND).longest_passing(|it| it <= lease / 3).unwrap_or(lease / 3);
-        let interval = params.interval.or(self.max_interval.finite());
+        let cap = Some(self.max_interval).filter(|cap| *cap < lock.setup().renewal_interval());
+        let interval = params.interval.or(cap);
         lock.edit(|it| {
             if lease_limits_hold(&lock) {
                 it.hold = covered_hold(&lock);
