@@ -34,8 +34,12 @@ impl Succession<'_> {
         let Succession { run, holder, next, .. } = *self;
         let tenure = &run.tenures[next.tenure?];
         let acquired = run.acquired_event(tenure)?;
-        let (action, write) = self.action(acquired);
+        let (mut action, write) = self.action(acquired);
         let delay = self.delay();
+        // The step names a late timer only if the lock was simply free. Otherwise, a note does.
+        if let RivalAction::RepeatsJob { skew, .. } = &mut action {
+            skew.take_if(|_| delay.is_some() || self.overlaps());
+        }
         let has_waited = self.waiting_since()? < holder.tenure.span.to;
         let is_released = holder.tenure.end_reason == Some(LockEndReason::Released);
         let is_routine = is_released

@@ -150,14 +150,10 @@ impl VerdictWriter<'_> {
     }
 
     fn takeover(&self, client: ClientId, takeover: &Takeover) -> String {
-        let Takeover {
-            predecessor, delay, leaderless, ref servers, tokens, overlaps, action, ..
-        } = *takeover;
+        let Takeover { predecessor, leaderless, ref servers, tokens, overlaps, action, .. } =
+            *takeover;
         let is_leader = self.run.workload().is_leader();
-        if let RivalAction::RepeatsJob { period, skew: Some(skew) } = action
-            && delay.is_none()
-            && !overlaps
-        {
+        if let RivalAction::RepeatsJob { period, skew: Some(skew) } = action {
             return format!(
                 "{client}’s timer fires {} after {predecessor}’s. The lock is free, and does not record that job {period} has run",
                 format_approx(skew)

@@ -192,17 +192,19 @@ fn phrases_for_violation(property: Property) -> &'static [&'static str] {
 
 #[test]
 fn every_cause_and_violation_is_in_a_step_or_a_note() {
-    // The first email is saved by luck, and only a later one is late.
-    let luck_before_late_write = *locksim_test_support::resolve_query(
+    let regressions = [
+        // The first email is saved by luck, and only a later one is late.
         "service=kubernetes&workload=cron&scenario=outage&lease=2.5&pause=3&outage-mode=refuse&renew=work\
          &work=2.25&every=1&schedule=fixed-delay&hold=2.264&unlock=early&shutdown=release&jitter=277.718\
          &seed=1306601114&worst-backoff=on&release=naive",
-    )
-    .params();
+        // B's timer is late, but its step is about the lock-delay.
+        "service=chubby&workload=cron&scenario=delay&lease=0.713&pause=0.75&renew=work&retry-work=on\
+         &work=0.25&every=2.737707&schedule=fixed-rate&hold=3&interval=1.918766&unlock=early&latency=250\
+         &lock-delay=1&worst-backoff=on&sequencer=checked",
+    ];
+    let regressions = regressions.map(|query| *locksim_test_support::resolve_query(query).params());
     let mut causes = 0;
-    for params in
-        sample(any_setups()).take(sweep::input_count(5_000)).chain([luck_before_late_write])
-    {
+    for params in sample(any_setups()).take(sweep::input_count(5_000)).chain(regressions) {
         let run = Run::of(&params.resolve());
         let explanation = explain(&run);
         let text = verdict(&run, &explanation).to_string().replace('\u{a0}', " ");
