@@ -374,11 +374,11 @@ mod tests {
             ]
         );
         let messages = notices("service=paxos");
+        let (last, others) = ServiceKind::KEYWORDS.split_last().expect("there are services");
+        let allowed = format!("{} or {last}", others.join(", "));
         assert_eq!(
             messages,
-            ["Invalid value for service: paxos. Expected etcd, zookeeper, redis, redlock, \
-              chubby, kubernetes, postgres, shedlock or consul. \
-              Using etcd."]
+            [format!("Invalid value for service: paxos. Expected {allowed}. Using etcd.")]
         );
     }
 

@@ -80,7 +80,13 @@ fn summary_lists_partly_tested_services() {
     let text = conformance_summary(&cases());
     let expected = "For Kubernetes, PostgreSQL, ShedLock and Consul, we ran other";
     assert!(text.contains(expected), "{text}");
-    assert_eq!(text.matches("We did not run").count(), 1);
+    // Google alone can run Chubby.
+    assert!(text.contains("We did not run Chubby."), "{text}");
+    for tested in
+        ["etcd", "ZooKeeper", "Redis", "Redlock", "Kubernetes", "PostgreSQL", "ShedLock", "Consul"]
+    {
+        assert!(!text.contains(&format!("We did not run {tested}")), "{text}");
+    }
     assert!(conformance_summary(&[]).contains("We did not run Consul."));
 }
 

@@ -1,7 +1,8 @@
 //! Tests of the preset runs for embedded figures.
 
 use lock_simulator::site::presets;
-use locksim_params::Query;
+use locksim_model::ServiceKind;
+use locksim_params::{Params, Query};
 use locksim_view::diagram::{Placement, Scene, SceneSpec};
 
 #[test]
@@ -19,7 +20,10 @@ fn presets_are_valid_uniquely_named_and_fast_to_compute() {
             preset.print()
         );
     }
-    assert_eq!(presets.len(), (9 + 5) * 9);
+    let has_tokens =
+        |&&service: &&ServiceKind| Params { service, ..Params::default() }.profile().has_tokens;
+    let locks = ServiceKind::ALL.len() + ServiceKind::ALL.iter().filter(has_tokens).count();
+    assert_eq!(presets.len(), locks * 9);
 }
 
 #[test]

@@ -14,7 +14,7 @@ use locksim_view::text::assumption::describe_assumption;
 use locksim_view::text::limits::{caveats, limit_rows};
 use locksim_view::text::{log_text, run_summary, verdict};
 
-/// Returns the terms that belong to `service` alone, in lowercase.
+/// Returns the terms that belong to `service` alone. One in lowercase matches in any case.
 fn own_terms(service: ServiceKind) -> &'static [&'static str] {
     match service {
         ServiceKind::Etcd => &["grpc"],
@@ -23,7 +23,9 @@ fn own_terms(service: ServiceKind) -> &'static [&'static str] {
         ServiceKind::Consul => &["consul"],
         ServiceKind::Redis => &["sentinel"],
         ServiceKind::Redlock => &["redlock"],
-        ServiceKind::Kubernetes => &["api server", "renewdeadline"],
+        ServiceKind::Kubernetes => {
+            &["api server", "renewdeadline", "releaseoncancel", "the Lease", "a Lease"]
+        }
         ServiceKind::Postgres => &["advisory", "tcp keepalive", "tcp_", "pgbouncer", "pg_"],
         ServiceKind::ShedLock => &["shedlock", "lock_until"],
     }
@@ -54,7 +56,12 @@ fn no_run_limit_or_check_uses_a_term_of_another_service() {
         .map(|run| (run.params().service, run.print(), run_text(&run)))
         .collect();
     for &service in ServiceKind::ALL {
-        for rest in ["work=20&wait=2", "workload=leader&outage=9", "pool=transaction&work=1"] {
+        for rest in [
+            "work=20&wait=2",
+            "workload=leader&outage=9",
+            "workload=leader&shutdown=release&deadline=9",
+            "pool=transaction&work=1",
+        ] {
             let text = format!("service={}&lease=10&{rest}", service.keyword());
             // A key that the service lacks only produces a notice.
             let check = CheckQuery::parse(&text).0;
@@ -63,7 +70,7 @@ fn no_run_limit_or_check_uses_a_term_of_another_service() {
         }
     }
     for (_, _, text) in &mut texts {
-        *text = text.to_lowercase();
+        *text += &text.to_lowercase();
     }
     let mut failures = Vec::new();
     for &owner in ServiceKind::ALL {

@@ -2,7 +2,7 @@
 
 use locksim_model::event::{AbortReason, MessageTopic};
 use locksim_model::trace::SpanKind;
-use locksim_model::{EventKind, OutcomeClass, ServerId, ServiceKind};
+use locksim_model::{EventKind, OutcomeClass, ServerId, Service, ServiceKind};
 use locksim_params::Keyword;
 use locksim_test_support::{
     A, B, SimulatedRun, at_millis, final_outcome, first_acquisition, first_event_time, has_event,
@@ -19,8 +19,9 @@ fn custom(service: ServiceKind, extra: &str) -> SimulatedRun {
 #[test]
 fn lost_grant_leaves_client_unaware_that_it_holds_lock() {
     for &service in ServiceKind::ALL {
-        // client-go reads the Lease first.
-        let request_at = if service == ServiceKind::Kubernetes { 40 } else { 0 };
+        // The client of a record reads it first.
+        let reads_first = Service::new(service, seconds(5)).profile().is_timed_by_waiters();
+        let request_at = if reads_first { 40 } else { 0 };
         let trace = custom(service, &format!("faults=lose:service-A:{request_at}ms"));
         let (held, acquired_at) = (grant_time(&trace, A), first_acquisition(&trace, A).0);
         assert_eq!(held, at_millis(request_at + 20), "{service:?}");

@@ -135,7 +135,13 @@ pub fn release_text(service: ServiceKind) -> ReleaseText {
     let (verb, object) = match service {
         ServiceKind::Kubernetes => ("clears the holder of", "Lease"),
         ServiceKind::ShedLock => ("unlocks", "row"),
-        _ => ("deletes", "key"),
+        ServiceKind::Etcd
+        | ServiceKind::ZooKeeper
+        | ServiceKind::Chubby
+        | ServiceKind::Consul
+        | ServiceKind::Redis
+        | ServiceKind::Redlock
+        | ServiceKind::Postgres => ("deletes", "key"),
     };
     ReleaseText { verb, object }
 }
