@@ -143,6 +143,7 @@ fn phrases_for(cause: Cause, run: &Run) -> Vec<String> {
             name::EXTEND => &["as its own", "recreates its"],
             name::UNLOCK => &["before its write is committed"],
             name::HOLD => &["minimum hold"],
+            name::LOCK_DELAY => &["lock-delay"],
             name::STARTS => &["timer fires", "skew"],
             name::DEADLINE => &["deadline"],
             name::TRIES | name::MAX_WAIT => &["stops asking"],
