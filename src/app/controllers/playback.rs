@@ -115,7 +115,7 @@ impl Playback {
         });
     }
 
-    /// Plays the movement up to the next caption, and waits there. After the last, or if that
+    /// Plays until the following caption appears, and then stops. At the end, or if that
     /// movement is already under way, it jumps like [`step`](Self::step).
     pub fn advance(self) {
         let Phase::Story { elapsed, motion, .. } = *self.player.get_untracked().phase() else {
