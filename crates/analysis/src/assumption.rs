@@ -123,8 +123,8 @@ impl Assumption {
     pub fn of_run(run: &Run, budget: &StepBudget) -> Vec<Assumption> {
         use Assumption::*;
         let (setup, rules) = (run.setup(), run.setup().client_rules);
-        let hold =
-            setup.profile().lease().into_iter().fold(setup.workload.min_hold(), Duration::min);
+        let min_hold = setup.workload.min_hold();
+        let hold = setup.profile().lease().map_or(min_hold, |lease| lease.min(min_hold));
         let of_model = [
             if hold > setup.max_work_duration() { TimersWithinHold(hold) } else { AlignedTimers },
             NoKnownReplica,

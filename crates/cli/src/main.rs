@@ -17,13 +17,13 @@ use clap::{Args, Parser, ValueEnum};
 use indicatif::ProgressBar;
 use locksim_analysis::Run;
 use locksim_analysis::assumption::{Assumption, LimitKind};
-use locksim_check::query::canonical;
 use locksim_model::fault::SearchTier;
 use locksim_model::limits::{DataLoss, Limit, LimitValue, Limits, OutageLimit};
 use locksim_model::search::{Bounds, FaultKinds, Search, SearchResult};
 use locksim_model::{FaultKind, Property};
+use locksim_params::alias::Scope;
 use locksim_params::search::{parse_kinds, parse_max_faults, parse_property};
-use locksim_params::{KEYS, Key, Keyword, Query, ResolvedQuery, extract_query};
+use locksim_params::{KEYS, Keyword, Query, ResolvedQuery, extract_query};
 use locksim_view::course::Exercise;
 use locksim_view::diagram;
 use locksim_view::diagram::{Diagram, Placement, Scene, Theme, svg_file};
@@ -206,9 +206,9 @@ fn parse_query(text: &str) -> Result<ResolvedQuery, String> {
     if !errors.is_empty() {
         return Err(errors.join("\n"));
     }
-    let is_ignored = |key: &&Key| !(key.is_relevant)(query.run().params());
     for (name, _) in form_urlencoded::parse(text.as_bytes()) {
-        if KEYS.iter().copied().filter(is_ignored).any(|key| key.name == canonical(&name)) {
+        let key = KEYS.iter().find(|key| key.name == Scope::Key.canonical(&name));
+        if key.is_some_and(|key| !(key.is_relevant)(query.run().params())) {
             eprintln!("notice: {name} has no effect with this service and these settings.");
         }
     }

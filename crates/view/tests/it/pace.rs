@@ -73,7 +73,7 @@ fn assert_readable(captions: impl Iterator<Item = String>, link: &str) {
 }
 
 #[test]
-fn reading_takes_60_ms_for_each_character_and_at_least_a_second_and_a_half() {
+fn reading_time_grows_with_the_caption_above_a_minimum() {
     assert_eq!([reading_ms(&"’".repeat(50)), reading_ms("Client A retries.")], [3_000.0, 1_500.0]);
 }
 

@@ -433,7 +433,7 @@ fn offered_durations_have_handles_for_short_pauses_jobs_and_leaders() {
 }
 
 #[test]
-fn follow_up_starts_one_caption_before_its_first_new_one() {
+fn follow_up_repeats_only_the_last_caption_that_it_shares() {
     let story = |query| Story::new(&run_query(query).analyzed());
     for (before, query, expected) in [
         ("", "storage=fencing", "token 33"),
