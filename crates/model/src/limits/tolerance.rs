@@ -2,7 +2,8 @@
 //!
 //! A fault is worst if it begins just before the holder would have acted, so it is injected before
 //! each of the holder's steps. An outage that closes the connection is noticed without such a step,
-//! so outages are also injected as soon as the work begins, when most of it is left.
+//! so outages are also injected as soon as the work begins, when most of it is left, and so that
+//! the library's retry window ends as a renewal is refused.
 
 mod monitor;
 mod runs;
@@ -310,6 +311,9 @@ impl ToleranceSearch {
         let mut driver = FastForward::until(phase_end);
         let report_delays =
             [run.client_rules.sessions().notification_delay, run.deadline.unwrap_or_default()];
+        // These starts only tighten a limit, which a search that is not exhaustive never states.
+        let tightens = !is_pause && self.is_exhaustive;
+        let window_starts = if tightens { runs::retry_window_starts(run) } else { Vec::new() };
         let mut work_end = None;
         while let Some(at) = world.next_event_time().filter(|_| monitor.kept_lock.is_none()) {
             if at >= phase_end {
@@ -336,9 +340,11 @@ impl ToleranceSearch {
             let last_notified = report_delays
                 .into_iter()
                 .filter(|delay| is_pause && !delay.is_zero())
-                .filter_map(|delay| Some(work_end? - (delay + MICROSECOND)))
+                .filter_map(|delay| Some(work_end? - (delay + MICROSECOND)));
+            let between_steps = last_notified
+                .chain(window_starts.iter().copied().filter(|_| monitor.has_lock))
                 .filter(|start| world.now() < *start && *start <= at);
-            let starts = starts.chain(work_start).chain(last_notified);
+            let starts = starts.chain(work_start).chain(between_steps);
             let result = all_kept(starts.map(|at| visit(&world, at)));
             if result != ProbeResult::Kept {
                 return result;

@@ -452,6 +452,19 @@ fn holder_survives_outage_within_limit() {
 }
 
 #[test]
+fn outage_limit_holds_if_a_round_trip_outlasts_the_retry_window() {
+    for latency in [1_400.0, 1_500.0, 1_600.0, 1_892.685, 2_400.0, 2_600.0, 3_100.0, 4_500.0] {
+        for rest in ["work=40", "work=4", "workload=leader", "work=60&lease=30&interval=4"] {
+            let lock = resolve_query(&format!("service=consul&renew=on&latency={latency}&{rest}"));
+            let limit = Limits::of(lock.setup()).outage(OutageMode::Refuse);
+            if let Some(duration) = tolerated_duration(limit) {
+                assert_survives_outage(&lock, OutageMode::Refuse, duration, 200);
+            }
+        }
+    }
+}
+
+#[test]
 #[ignore = "slow: run by `cargo xtask test --only slow`"]
 fn update_and_job_limits_hold_for_1000_seeds() {
     let run_of = |service: &&&str| resolve_query(&format!("service={service}"));

@@ -12,6 +12,9 @@ use crate::random::Backoff;
 use crate::setup::{AbortPolicy, ClientSetup, RenewalPolicy, Setup};
 use crate::time::{Duration, Time};
 
+/// The number of events after which a holder's renewals only repeat themselves.
+const FIRST_EVENTS: usize = 1_000;
+
 /// Returns runs that cover every situation that the holder can be in. They vary the holder's
 /// behavior, its position in the wait queue, and its timing relative to the service's expiry scans.
 pub fn holder_runs(lock: &Setup, is_outage: bool) -> Vec<Setup> {
@@ -129,19 +132,42 @@ fn worst_offsets(run: Setup, is_outage: bool) -> [Setup; 2] {
 
 /// Returns the time at which A's lease expires after its last renewal.
 fn last_expiry(run: &Setup) -> Option<Time> {
+    // A leader has no last renewal, and faults are injected only into its first steps.
+    let max_events = if run.workload.kind().is_leader() { FIRST_EVENTS } else { usize::MAX };
+    renewals(run, max_events).last().map(|renewal| renewal.valid_until)
+}
+
+/// Returns the starts of the outages whose first error reaches A exactly one retry window before
+/// the reply to one of its first renewals. If that reply is an error too, the library gives up
+/// without waiting for its retry. That takes a round trip as long as the window.
+pub fn retry_window_starts(run: &Setup) -> Vec<Time> {
+    let window = match run.profile().protocol {
+        Protocol::Sessions(rules) => rules.error_retry_window,
+        Protocol::Keys(_) | Protocol::Record(_) | Protocol::Connection(_) => None,
+    };
+    let Some(window) = window.filter(|it| *it <= run.latency * 2) else { return Vec::new() };
+    renewals(run, FIRST_EVENTS).map(|it| it.confirmed_at - (run.latency + window)).collect()
+}
+
+struct Renewal {
+    confirmed_at: Time,
+    valid_until: Time,
+}
+
+/// Returns A's renewals among the first `max_events` events.
+fn renewals(run: &Setup, max_events: usize) -> impl Iterator<Item = Renewal> {
     // Stop at A's first retry: A has lost its lock by then, and a leader may keep retrying for
     // hours.
     let retries = |event: &Event| event.client() == Some(A) && event.kind == EventKind::Retrying;
-    // A leader has no last renewal, and faults are injected only into its first steps.
-    let max_events = if run.workload.kind().is_leader() { 1_000 } else { usize::MAX };
     events(&with_single_job(without_waiter(run)))
         .take(max_events)
-        .take_while(|event| !retries(event))
+        .take_while(move |event| !retries(event))
         .filter_map(|event| match event.kind {
-            EventKind::Renewed { until } if event.client() == Some(A) => Some(until),
+            EventKind::Renewed { until } if event.client() == Some(A) => {
+                Some(Renewal { confirmed_at: event.at, valid_until: until })
+            }
             _ => None,
         })
-        .last()
 }
 
 /// Removes client B if it starts after the holder, because its constant polling cannot affect when
