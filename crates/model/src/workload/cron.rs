@@ -166,8 +166,7 @@ impl Schedule {
     fn backlog(&self, due: Period, now: Time, run: &impl RunStatus) -> Backlog {
         let age = |since: Period| due.number() - since.number();
 
-        // When a lock on a pooled connection is released depends on chance, not on the lock's age.
-        let ignores_age = run.is_lock_free() || run.is_lock_pooled() || run.is_deadlocked();
+        let ignores_age = run.is_lock_free() || run.is_lock_ageless() || run.is_deadlocked();
         Backlog {
             job_ages: run.running_jobs().map(|job| job.map(age)),
             fixed_rate_ages: run.fixed_rate_ages(),

@@ -44,8 +44,9 @@ pub trait RunStatus {
     fn scan_phase(&self) -> Duration;
     /// Returns whether the next lock request would be granted.
     fn is_lock_free(&self) -> bool;
-    /// Returns whether the lock belongs to a pooled connection that clients share.
-    fn is_lock_pooled(&self) -> bool;
+    /// Returns whether the end of the lock does not depend on its age. Chance decides it on a pooled
+    /// connection, and a key that never expires stays until its idle holder acts again.
+    fn is_lock_ageless(&self) -> bool;
     /// Returns whether multiple clients can hold the lock indefinitely without another fault.
     fn is_lock_shared(&self) -> bool;
     /// Returns whether the two primaries of a split brain may still have leases from before the

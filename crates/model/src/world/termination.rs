@@ -297,8 +297,13 @@ impl RunStatus for World {
             || self.setup().has_unaware_leaders()
     }
 
-    fn is_lock_pooled(&self) -> bool {
-        self.profile().is_pooled()
+    fn is_lock_ageless(&self) -> bool {
+        let profile = self.profile();
+        let is_idle = |id: ClientId| self.clients[id.index()].status() == Idle;
+        profile.is_pooled()
+            || profile.has_lease()
+                && !profile.expires()
+                && self.service.holder().is_some_and(is_idle)
     }
 
     fn scan_phase(&self) -> Duration {

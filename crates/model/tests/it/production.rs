@@ -123,17 +123,23 @@ fn truncated_run_is_incomplete_not_stuck() {
 }
 
 #[test]
+fn job_with_reentrant_lock_goes_on_after_a_failed_release() {
+    for faults in
+        ["leak:A:write", "leak:A:write~0.75,lose:A-service:work~1.693139,refuse:service:10.5:5.75"]
+    {
+        let query =
+            format!("library=redisson&workload=cron&scenario=custom&lease=none&faults={faults}");
+        assert_eq!(run_query(&query).outcome.ending, RunEndReason::Complete, "{query}");
+    }
+}
+
+#[test]
 fn extending_deadlocked_run_makes_no_progress() {
     let stuck =
         sample(workload_setups()).map(run).filter(|it| it.outcome.ending == RunEndReason::Deadlock);
     let write_in_flight = run_query(
         "service=postgres&scenario=custom&unlock=early&clients=4&jitter=211&client-a=works&pool=transaction",
     );
-    let reentrant = run_query(
-        "library=redisson&workload=cron&scenario=custom&lease=none\
-         &faults=leak:A:write~0.75,lose:A-service:work~1.693139,refuse:service:10.5:5.75",
-    );
-    assert_ne!(reentrant.outcome.ending, RunEndReason::Deadlock);
     for trace in stuck.take(sweep::input_count(150)).chain([write_in_flight]) {
         // A no-op fault keeps the run going until the fault's start time.
         let noop = Fault::pause(A, seconds(0)).with_start(Start::At(trace.end + seconds(200)));
