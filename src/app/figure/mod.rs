@@ -148,7 +148,7 @@ fn SimulatorLink() -> impl IntoView {
         let mut query = *url.query();
         query.view = query.view.for_full_page();
         if let (Some(_), Some(playhead)) = (player.get().elapsed(), &timeline.frame().playhead)
-            && !playhead.is_live
+            && playhead.live_until.is_none()
         {
             query.view.time = playhead.now.at.since(Time::ZERO);
         }

@@ -132,7 +132,7 @@ impl TimelineState {
 
     /// Returns whether the frame is that of a live pause, which stays while the next run is simulated.
     pub fn is_live(self) -> bool {
-        self.frame().playhead.as_ref().is_some_and(|playhead| playhead.is_live)
+        self.frame().playhead.as_ref().is_some_and(|playhead| playhead.live_until.is_some())
     }
 
     pub fn frame_untracked(self) -> Arc<Frame> {

@@ -170,7 +170,8 @@ impl LivePause {
         let playhead = Playhead::new(self.time_at(elapsed_ms), caption.unwrap_or_default());
         let pending_event =
             self.cues.get(self.reached(elapsed_ms).len()).and_then(|next| next.event);
-        Playhead { is_live: true, now: Moment { pending_event, ..playhead.now }, ..playhead }
+        let live_until = self.cues.last().map(|stop| stop.at);
+        Playhead { live_until, now: Moment { pending_event, ..playhead.now }, ..playhead }
     }
 
     /// Returns the clock of the whole pause. If motion is reduced, it shows only the events.

@@ -77,6 +77,7 @@ fn random_pauses() -> impl Iterator<Item = Paused> {
         "service=redis&lease=none&retry-work=on&worst-backoff=on&tries=12",
         "service=shedlock&scenario=check-pause&storage=conditional&check=on&retry-work=on&work=0.331126&clients=4&seed=982426712&db-time=on&retry=60000",
         "service=shedlock&storage=transaction&renew=off&work=0&latency=1802.25&jitter=3716&seed=2759693801&db-time=on",
+        "service=chubby&renew=off&check=on&abort=on&retry-work=on&work=5.251&clients=4&latency=152&seed=4266563952&lock-delay=4&sequencer=checked",
     ];
     (listed.map(resolve_query).into_iter())
         .chain(random.filter(|run| can_pause(&Run::of(run))).take(sweep::input_count(1_500)))

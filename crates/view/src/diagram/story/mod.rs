@@ -119,8 +119,9 @@ pub struct Playhead {
     pub impact_progress: f64,
     /// The region to hide during a quiz.
     pub mask: Option<AnswerMask>,
-    /// Whether the reader has yet to resume client A, so that the rest of the run is undecided.
-    pub is_live: bool,
+    /// When the clock of a live pause stops, if the reader has yet to resume client A. The run is
+    /// then undecided from `now` on.
+    pub live_until: Option<Time>,
 }
 
 impl Playhead {
@@ -135,7 +136,7 @@ impl Playhead {
             message: None,
             impact_progress: 1.0,
             mask: None,
-            is_live: false,
+            live_until: None,
         }
     }
 }

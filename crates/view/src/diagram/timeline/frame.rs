@@ -38,13 +38,15 @@ impl<'a> Frame<'a> {
     /// Returns whether the diagram may rely on what happens at `at`. In a live pause, only the past
     /// is decided.
     pub fn is_decided(&self, at: Time) -> bool {
-        self.options.playhead.is_none_or(|playhead| !playhead.is_live || at <= playhead.now.at)
+        self.options
+            .playhead
+            .is_none_or(|playhead| playhead.live_until.is_none() || at <= playhead.now.at)
     }
 
     /// Returns whether what happens at `at` may take up room before it is shown. In a live pause,
-    /// nothing after the end of the stand-in's pause is ever shown.
+    /// nothing after the clock stops is ever shown.
     pub fn may_reserve(&self, at: Time) -> bool {
-        self.is_decided(at) || self.run.scenario_pause().is_none_or(|pause| at < pause.to)
+        self.options.playhead.and_then(|playhead| playhead.live_until).is_none_or(|stop| at <= stop)
     }
 
     /// Returns the x coordinate of a time.
@@ -62,10 +64,15 @@ impl<'a> Frame<'a> {
         self.x(at).within(self.left + reach, self.right - reach)
     }
 
+    /// Returns the x coordinate at which what happens at `at` ends the room of a label. That is the
+    /// end of the axis if it never happens, or [may not take up room](Self::may_reserve).
+    pub fn bound_x(&self, at: Option<Time>) -> f64 {
+        self.x(at.filter(|at| self.may_reserve(*at)).unwrap_or(NEVER))
+    }
+
     /// Returns the part of a lane that covers an interval.
     pub fn area(&self, lane: Lane, span: Interval) -> Rect {
-        let to = if self.may_reserve(span.to) { span.to } else { Time::NEVER };
-        lane.between(self.x(span.from), self.x(to))
+        lane.between(self.x(span.from), self.bound_x(Some(span.to)))
     }
 
     /// Returns the part of a lane that covers an interval, up to the playhead.
@@ -148,7 +155,7 @@ impl<'a> Frame<'a> {
             .later_attempts
             .iter()
             .filter(|later| later.id == attempt.id && later.number > attempt.number);
-        self.x(later.find_map(|later| later.acquired_at.or(later.skipped_at)).unwrap_or(NEVER))
+        self.bound_x(later.find_map(|later| later.acquired_at.or(later.skipped_at)))
     }
 
     /// Returns where the lane of `attempt` stops being empty after its end at `at`: at the client's
@@ -156,7 +163,7 @@ impl<'a> Frame<'a> {
     pub fn idle_until_x(&self, attempt: &ClientAttempt, at: Time) -> f64 {
         let own = self.run.attempts().filter(|other| other.id == attempt.id);
         let pause = own.flat_map(|own| &own.pauses).find(|pause| pause.to > at);
-        self.next_attempt_x(attempt).min(self.x(pause.map_or(NEVER, |pause| pause.from)))
+        self.next_attempt_x(attempt).min(self.bound_x(pause.map(|pause| pause.from)))
     }
 
     /// Returns the minimum distance between the starts of two bars, in pixels.

@@ -181,7 +181,7 @@ fn free_until_poll(frame: &Frame, index: usize) -> Option<Drawing> {
 fn next_grant_x(frame: &Frame, tenure: &Tenure) -> f64 {
     let tenures = &frame.run.tenures;
     let next = tenures.get(tenures.partition_point(|other| other.event <= tenure.event));
-    next.map_or(frame.right, |next| frame.x(next.span.from))
+    frame.bound_x(next.map(|next| next.span.from))
 }
 
 fn tenure_label(frame: &Frame, lane: Lane, tenure: &Tenure, renewals: &[Time]) -> Drawing {
