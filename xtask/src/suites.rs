@@ -25,15 +25,8 @@ const NOT_EVERYDAY: [&str; 4] =
 
 /// The filters on test names that select the sweeps of style, layout and pacing. Every other test
 /// belongs to soundness.
-const PRESENTATION: [&str; 7] = [
-    "layout_defect",
-    "no_overlapping_labels",
-    "stay_small",
-    "texts_fit",
-    "pace::",
-    "log_is_bounded",
-    "alt_text_length",
-];
+const PRESENTATION: [&str; 6] =
+    ["layout_defect", "stay_small", "texts_fit", "pace::", "log_is_bounded", "alt_text_length"];
 
 fn cargo_test(sh: &Shell, is_exhaustive: bool) -> Cmd<'_> {
     let sweeps = is_exhaustive.then_some("--config=.cargo/sweeps.toml");

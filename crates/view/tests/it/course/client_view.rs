@@ -133,7 +133,7 @@ fn runs_with_same_observations_render_identically() {
 }
 
 #[test]
-fn client_view_has_no_layout_defects_and_never_mentions_pause_or_loss() {
+fn client_view_has_no_layout_defects() {
     for params in sample(any_setups()).take(sweep::input_count(1_000)) {
         let scene = client_view_scene(params);
         for width in [288.0, 358.0, 1_080.0] {
@@ -144,6 +144,13 @@ fn client_view_has_no_layout_defects_and_never_mentions_pause_or_loss() {
                 query_string(&params)
             );
         }
+    }
+}
+
+#[test]
+fn client_view_never_mentions_pause_or_loss() {
+    for params in sample(any_setups()).take(sweep::input_count(1_000)) {
+        let scene = client_view_scene(params);
         let text = run_summary(&scene.run) + &scene.alt_text();
         assert!(
             !["pause", "resumes", "data is lost", "write is lost"]

@@ -40,8 +40,13 @@ fn check_story(story: &Story) -> Result<(), String> {
     Ok(())
 }
 
-/// Checks the diagram for layout defects at each width, both for the whole run and during playback.
-fn check_layout(run: &Run, story: &Story, verdict: &Verdict) -> Result<(), String> {
+/// Looks for a defect in the diagram at each width, both for the whole run and during playback.
+fn check_diagrams(
+    run: &Run,
+    story: &Story,
+    verdict: &Verdict,
+    find_defect: impl Fn(&[VerdictStep], &Diagram, Option<Time>) -> Option<String>,
+) -> Result<(), String> {
     for (width, layout) in SIZES {
         let options = DrawOptions {
             handles: if layout == Layout::Sidebar { &[] } else { &HandleKind::ALL },
@@ -55,18 +60,23 @@ fn check_layout(run: &Run, story: &Story, verdict: &Verdict) -> Result<(), Strin
         for playhead in playheads {
             let diagram = diagram::draw(run, &DrawOptions { playhead, ..options.clone() });
             let now = playhead.map(|playhead| playhead.now.at);
-            let defect = find_layout_defect(&diagram, now.is_none())
-                .or_else(|| find_marker_defect(run, options.steps, &diagram, now))
-                .or_else(|| find_row_defect(run, &diagram, now))
-                .or_else(|| find_cramped_label(&diagram))
-                .or_else(|| find_unanchored_label(&diagram))
-                .or_else(|| find_stray_icon(run, &diagram, now));
-            if let Some(defect) = defect {
+            if let Some(defect) = find_defect(options.steps, &diagram, now) {
                 return Err(format!("{layout:?}, {width} px, at {now:?}: {defect}"));
             }
         }
     }
     Ok(())
+}
+
+fn check_layout(run: &Run, story: &Story, verdict: &Verdict) -> Result<(), String> {
+    check_diagrams(run, story, verdict, |steps, diagram, now| {
+        find_layout_defect(diagram, now.is_none())
+            .or_else(|| find_marker_defect(run, steps, diagram, now))
+            .or_else(|| find_row_defect(run, diagram, now))
+            .or_else(|| find_cramped_label(diagram))
+            .or_else(|| find_unanchored_label(diagram))
+            .or_else(|| find_stray_icon(run, diagram, now))
+    })
 }
 
 fn check_run(run: &Run) -> Result<(), String> {
@@ -268,6 +278,18 @@ fn find_row_defect(run: &Run, diagram: &Diagram, now: Option<Time>) -> Option<St
             (!is_true).then(|| format!("“{}” is false from {from} s to {to} s", text.content))
         })
     })
+}
+
+#[test]
+fn labels_in_rows_of_state_are_true() {
+    for params in sample(mixed_setups()).take(sweep::input_count(1_000)) {
+        let run = Run::of(&params.resolve());
+        let result =
+            check_diagrams(&run, &Story::new(&run), &verdict_of(&run), |_, diagram, now| {
+                find_row_defect(&run, diagram, now)
+            });
+        assert_eq!(result, Ok(()), "?{}", query_string(&params));
+    }
 }
 
 /// The number of random runs to check.

@@ -4,10 +4,11 @@ use std::panic::catch_unwind;
 
 use locksim_analysis::snapshot::Snapshot;
 use locksim_params::Query;
-use locksim_test_support::{any_setups, mixed_setups, query_string, sample, sweep};
+use locksim_test_support::{any_setups, long_setups, mixed_setups, query_string, sample, sweep};
 use locksim_view::cards::{Cards, has_cards};
 use locksim_view::diagram::{
-    DrawOptions, HandleKind, Layout, PendingScene, Placement, Scene, SceneSpec, draw,
+    DrawOptions, HandleKind, Layout, PendingScene, Placement, Scene, SceneSpec, animation_frames,
+    draw,
 };
 
 use crate::support::lesson_queries;
@@ -55,12 +56,18 @@ fn try_quick_succeeds_for_lesson_runs_but_not_for_two_day_run() {
 #[test]
 #[ignore = "slow: run by `cargo xtask test --only slow`"]
 fn random_runs_render_without_a_panic() {
-    for params in sample(mixed_setups()).take(sweep::input_count(5_000)) {
+    let long = sample(long_setups()).take(sweep::input_count(60));
+    let inputs = sample(mixed_setups()).take(sweep::input_count(5_000)).chain(long);
+    for (index, params) in inputs.enumerate() {
         let render = || {
             let scene = Scene::new(params.resolve());
             let (run, story) = (&scene.run, scene.story());
             // The model counts lost updates, and the analysis separately works out whose they are.
             assert_eq!(run.trace.outcome.lost_updates == 0, run.overwritten_clients().is_empty());
+            // A GIF has hundreds of frames.
+            if index % 100 == 0 {
+                animation_frames(&scene);
+            }
             for (width, layout) in [(288.0, Layout::Phone), (1_080.0, Layout::Wide)] {
                 scene.marked_diagram(&HandleKind::ALL, width);
                 let playhead = story.playhead_at(story.duration_ms / 2.0, &scene.axis(width));

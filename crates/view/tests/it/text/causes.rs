@@ -202,6 +202,10 @@ fn every_cause_and_violation_is_in_a_step_or_a_note() {
         "service=chubby&workload=cron&scenario=delay&lease=0.713&pause=0.75&renew=work&retry-work=on\
          &work=0.25&every=2.737707&schedule=fixed-rate&hold=3&interval=1.918766&unlock=early&latency=250\
          &lock-delay=1&worst-backoff=on&sequencer=checked",
+        // A step names the lock-delay without its value.
+        "service=chubby&workload=cron&scenario=partition&storage=idempotent&lease=0.5&pause=2.434\
+         &renew=work&check=on&abort=on&work=0.153&every=2&schedule=fixed-rate&hold=1.75&deadline=0.35\
+         &unlock=early&client-a=checks&lock-delay=2.619645&worst-backoff=on",
     ];
     let regressions = regressions.map(|query| *locksim_test_support::resolve_query(query).params());
     let mut causes = 0;

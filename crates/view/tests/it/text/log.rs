@@ -33,14 +33,17 @@ fn resume_event_has_log_text_and_caption() {
 }
 
 #[test]
-fn log_has_one_line_per_step() {
-    for run in
-        sample(any_setups()).take(sweep::input_count(200)).map(|params| Run::of(&params.resolve()))
-    {
+fn log_has_one_line_per_step_in_order() {
+    let random = sample(any_setups()).take(sweep::input_count(200));
+    let faulty = sample(custom_setups(ServiceKind::ALL)).take(sweep::input_count(30));
+    for params in random.chain(faulty) {
+        let run = Run::of(&params.resolve());
+        let (lines, link) = (step_log(&run), run.resolved.print());
+        let events = || lines.iter().filter_map(|line| line.event_index);
         let steps = annotate(&run).into_iter().filter(|event| event.is_step);
-        assert!(
-            steps.map(|it| it.event).eq(step_log(&run).iter().filter_map(|line| line.event_index))
-        );
+        assert!(steps.map(|it| it.event).eq(events()) && events().is_sorted(), "{link}");
+        assert!(lines.iter().map(|line| line.number as usize).eq(1..=lines.len()), "{link}");
+        assert!(lines.is_sorted_by_key(|line| line.at), "{link}");
     }
 }
 
@@ -178,10 +181,6 @@ proptest! {
         let keys = 2 * retries * usize::from(params.resolve().setup().servers());
         let max_lines = 60 * usize::from(params.clients) + 10 * faults + keys;
         prop_assert!(lines.len() <= max_lines, "{} lines", lines.len());
-        let numbers = lines.iter().map(|line| line.number as usize);
-        prop_assert!(numbers.eq(1..=lines.len()));
-        prop_assert!(lines.is_sorted_by_key(|line| line.at));
-        prop_assert!(lines.iter().filter_map(|line| line.event_index).is_sorted());
         let verdict = verdict_text(&trace);
         for sentence in lines.iter().map(|line| &line.text).chain([&verdict]) {
             prop_assert!(sentence.ends_with('.') && !sentence.contains("  "), "{}", sentence);
