@@ -231,7 +231,7 @@ impl Mapper {
     }
 }
 
-/// Returns the durations with which `fault` ends at each of the first steps of the other clients.
+/// Returns the durations with which `fault` ends at each of the first steps after its start.
 /// With jitter, each of those gives every later message another delay, and so can be a run apart.
 fn durations_up_to_steps(base: &Setup, fault: Fault, longest: Duration) -> Vec<Duration> {
     let with = |duration| base.with_faults([fault.with_amount(duration)]);
