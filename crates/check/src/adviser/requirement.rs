@@ -165,7 +165,8 @@ impl RequiredValues {
     pub fn waiving(mut self, requirement: Requirement) -> RequiredValues {
         match requirement {
             Requirement::Attempts => self.acquire_time = None,
-            Requirement::Pause => self.pause = None,
+            // The pause still delays a job's timer.
+            Requirement::Pause => (self.skew, self.pause) = (self.late_start(), None),
             Requirement::Outage => self.outage = None,
             Requirement::FailoverTime => self.failover_time = None,
             Requirement::Work => self.work = None,

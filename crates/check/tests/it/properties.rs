@@ -219,6 +219,15 @@ fn fix_for_requirements_of_up_to_48_hours_meets_them_or_leaves_them_unchecked() 
 }
 
 #[test]
+fn pause_delays_a_timer_even_if_its_own_limit_is_unknown() {
+    let Assessment { current, proposed, conflict, .. } = assessment(
+        "service=etcd&workload=cron&lease=5&every=10&work=167984.739&pause=1&skew=0&outage=20",
+    );
+    assert!(current.skipped.contains(&(Requirement::Pause, SkipReason::UnknownLimit)));
+    assert!(proposed.is_none() && conflict.is_some());
+}
+
+#[test]
 fn fix_changes_only_durations_and_counts_and_leaves_no_error() {
     assert_all(
         ASSESSMENTS.iter().filter_map(|result| Some((result, result.proposed.as_ref()?))),
