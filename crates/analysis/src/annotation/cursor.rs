@@ -102,6 +102,8 @@ pub struct ClientState {
     granted: bool,
     /// Whether the client has learned that it holds the lock.
     pub acquired: bool,
+    /// Whether a fault has adjusted the client's clock.
+    pub clock_changed: bool,
     /// The number of servers that store the client's lock key.
     pub key_count: usize,
 }
@@ -115,18 +117,28 @@ impl ClientState {
             EventKind::AcquireFailed { .. } => self.acquire_failed = true,
             EventKind::Renewed { .. } => self.renewed = true,
             EventKind::LocalLeaseExpired => self.lease_expired = true,
+            EventKind::ClientClockChanged { .. } => self.clock_changed = true,
             EventKind::SessionSuspended => self.in_doubt = true,
             EventKind::Partitioned { server: None, .. } => self.partitioned = true,
             EventKind::PartitionHealed { server: None } => self.partitioned = false,
             EventKind::SessionResumed => (self.in_doubt, self.session_resumed) = (false, true),
             EventKind::Acquired { .. } => self.acquired = true,
             EventKind::Retrying | EventKind::JobDue { .. } => {
-                let ClientState { paused, dead, partitioned, granted, key_count, .. } = *self;
+                let ClientState {
+                    paused,
+                    dead,
+                    partitioned,
+                    granted,
+                    clock_changed,
+                    key_count,
+                    ..
+                } = *self;
                 *self = ClientState {
                     paused,
                     dead,
                     partitioned,
                     granted,
+                    clock_changed,
                     key_count,
                     ..ClientState::default()
                 };

@@ -42,8 +42,9 @@ pub enum LockAnnotation {
     LocalLeaseExpired {
         /// Whether the client can tell.
         awareness: ExpiryAwareness,
-        /// Whether the service keeps the lock for as long as the client goes on using it.
-        is_kept: bool,
+        /// Whether only the client's clock says so. That clock is correct, but the service keeps the
+        /// lock for as long as the client goes on using it.
+        is_only_local: bool,
     },
     /// The client's library detects that the lock is lost.
     LossDetected {
@@ -165,7 +166,12 @@ impl LockAnnotation {
                 let is_kept = tracker.holds(me)
                     && client().lock_lost_at.is_none()
                     && at < client().hold_ended_at;
-                LockAnnotation::LocalLeaseExpired { awareness, is_kept }
+                let is_clock_wrong =
+                    state.clock_changed && setup.profile().client_clock.follows(setup.slew);
+                LockAnnotation::LocalLeaseExpired {
+                    awareness,
+                    is_only_local: is_kept && !is_clock_wrong,
+                }
             }
             EventKind::LossDetected { handled, assumed } => {
                 LockAnnotation::LossDetected { handled, assumed }

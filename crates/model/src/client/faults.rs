@@ -189,7 +189,7 @@ impl Client {
         if self.has_exited() {
             return None;
         }
-        let is_affected = rate.is_some() || lease_clock == LeaseClock::Wall;
+        let is_affected = lease_clock.follows(rate);
         context.emit(Node::Client(self.id), EventKind::ClientClockChanged { direction, by, rate });
         if is_affected {
             self.clock.adjust(context.now, direction, by, rate);

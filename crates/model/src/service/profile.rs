@@ -2,6 +2,7 @@
 //!
 //! The fields have no defaults, so the compiler requires a new service to specify every one.
 
+use crate::clock::Ppm;
 use crate::protocol::Protocol;
 use crate::time::Duration;
 
@@ -80,6 +81,13 @@ pub enum LeaseClock {
     Monotonic,
     /// A wall clock, which can jump.
     Wall,
+}
+
+impl LeaseClock {
+    /// Returns whether the clock follows an adjustment that slews it at `rate`, or else steps it.
+    pub fn follows(self, rate: Option<Ppm>) -> bool {
+        rate.is_some() || self == LeaseClock::Wall
+    }
 }
 
 /// What a service does when it loses its leader or its primary.

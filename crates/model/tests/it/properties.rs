@@ -3,7 +3,6 @@
 use locksim_model::engine::{OutcomeTracker, World};
 use locksim_model::event::{AbortReason, LockEndReason, Observer as _, Version};
 use locksim_model::fault::ClockDirection;
-use locksim_model::service::LeaseClock;
 use locksim_model::trace::SpanKind;
 use locksim_model::{
     ClientId, Event, EventKind, Extent, Fault, Outcome, OutcomeClass, RunEndReason, ServiceKind,
@@ -202,9 +201,9 @@ proptest! {
                 match event.kind {
                     EventKind::LeaseChecked { .. } => *paused = false,
                     EventKind::Paused { .. } => *paused = true,
-                    // A client cannot detect a wall clock rollback (see `clocks.rs`).
-                    EventKind::ClientClockChanged { direction: ClockDirection::Backward, .. } => {
-                        is_clock_behind[client.index()] = cautious.setup().profile().client_clock == LeaseClock::Wall;
+                    // A client cannot detect that its clock is set back or runs slow (see `clocks.rs`).
+                    EventKind::ClientClockChanged { direction: ClockDirection::Backward, rate, .. } => {
+                        is_clock_behind[client.index()] = cautious.setup().profile().client_clock.follows(rate);
                     }
                     EventKind::WriteSent { .. } if !is_clock_behind[client.index()] => {
                         prop_assert!(tracker.has_local_lease(client) || *paused, "{:?}", event);

@@ -60,7 +60,7 @@ impl Narrator<'_> {
                 format!("Client {me} is told it holds the lock{}.", token_suffix(token))
             }
             LockAnnotation::Renewed(renewed) => self.log_renewal(me, renewed),
-            LockAnnotation::LocalLeaseExpired { awareness, is_kept } => {
+            LockAnnotation::LocalLeaseExpired { awareness, is_only_local } => {
                 let caveat = match awareness {
                     ExpiryAwareness::Expected => String::new(),
                     ExpiryAwareness::Paused => format!(", but {me} is paused and cannot notice"),
@@ -69,7 +69,7 @@ impl Narrator<'_> {
                     }
                     ExpiryAwareness::Unaware => format!(", but {me} does not check the time"),
                 };
-                let clock = if is_kept { " by its own clock" } else { "" };
+                let clock = if is_only_local { " by its own clock" } else { "" };
                 format!("{me}’s lease expires{clock}{caveat}.")
             }
             LockAnnotation::LossDetected { handled, assumed } => {

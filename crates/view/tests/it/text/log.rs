@@ -161,6 +161,17 @@ fn partitioned_holder_writes_only_after_its_stated_work() {
 }
 
 #[test]
+fn lease_does_not_expire_by_a_clock_that_runs_slow() {
+    let query = "scenario=custom&renew=off&check=on&abort=on&retry-work=on&work=4.96\
+                 &faults=back:A:7.395969:0.75&clock=slew";
+    assert_phrases(
+        &log_text(&run_query(query).analyzed()),
+        &["By its own clock, the lease is still valid."],
+        &["A’s lease expires by its own clock"],
+    );
+}
+
+#[test]
 fn retry_has_caption() {
     let run = Run::of(&run_query("storage=fencing&retry-work=on").resolved);
     let story = Story::new(&run);
