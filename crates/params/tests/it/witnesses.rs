@@ -19,7 +19,7 @@ fn runs(count: usize) -> impl Iterator<Item = Resolved> {
                 "library=redis-py&scenario=custom&lease=3&pause=1.25&work=1.5&client-a=renews",
                 "library=curator&workload=leader&scenario=check-pause&lease=6",
                 "library=patroni&scenario=check-pause",
-                "library=patroni&workload=cron&scenario=custom&lease=2.5&renew=off&check=on&work=2.25\
+                "library=patroni&workload=cron&scenario=custom&lease=2.5&pause=0.75&renew=off&check=on&work=2.25\
                  &every=2.187&hold=1.25&interval=1.1&deadline=3&unlock=early&client-a=renews",
             ]
             .map(resolve_query),
