@@ -143,6 +143,10 @@ impl Observer for PropertyMonitor {
         let Some(client) = event.client() else {
             return;
         };
+        // A library may wait again after a failed wait, even if the work is never retried.
+        if matches!(event.kind, EventKind::Aborted { .. }) && !self.acquired.contains(client) {
+            return;
+        }
         if event.kind.ends_belief() {
             self.belief_ended.insert(client);
         }

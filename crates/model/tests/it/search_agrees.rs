@@ -170,7 +170,11 @@ fn zero_fault_search_agrees_with_base_run() {
         "retry-work=on&abort=on&renew=off&scenario=custom&faults=pause:A:work~0.25:8,delay:A-storage:write:8",
     );
     assert_eq!(retried.outcome.late_accepted, 1);
-    for params in sample(any_setups()).take(sweep::input_count(10_000)).chain([*retried.params()]) {
+    let waits_again = run_query(
+        "library=curator&scenario=custom&lease=6&work=1.871&faults=hang:A:1.75,forget:service:7.133998:16.25",
+    );
+    let regressions = [retried, waits_again].map(|run| *run.params());
+    for params in sample(any_setups()).take(sweep::input_count(10_000)).chain(regressions) {
         let run = params.resolve();
         let outcome = Outcome::of(&run.search_base());
         for &property in Property::SEARCHABLE {
