@@ -14,6 +14,22 @@ use super::waiting::with_hold_and_attempts;
 /// Returns the proposed settings, which equal `lock` if nothing is better, or `None` if no
 /// durations meet the requirements.
 pub fn propose(lock: &Resolved, required: RequiredValues) -> Option<Resolved> {
+    with_longest_hold(lock, required).or_else(|| with_shorter_hold(lock, required))
+}
+
+/// A minimum hold that blocks the next run has to change anyway, so it may shrink as far as the
+/// requirements need. A holder is exposed to faults for as long as it holds the lock.
+fn with_shorter_hold(lock: &Resolved, required: RequiredValues) -> Option<Resolved> {
+    let period = Requirement::Period;
+    let is_checked = period.applies_to(lock.setup()) && !required.waived.contains(period);
+    (is_checked && required.measure(period, lock).fails()).then_some(())?;
+    let with = |hold| with_longest_hold(&lock.edit(|it| it.hold = hold), required);
+    let holds = DurationGrid::coarse(SECOND).up_to(lock.params().every.min(lock.params().hold));
+    holds.longest_passing(|hold| with(hold).is_some()).and_then(with)
+}
+
+/// Proposes settings that keep as much of the minimum hold as the period and the lease allow.
+fn with_longest_hold(lock: &Resolved, required: RequiredValues) -> Option<Resolved> {
     if let Some(valid) = with_one_value_corrected(lock, required) {
         return Some(valid);
     }

@@ -31,6 +31,7 @@ use crate::support::{assessment, checks};
 
 /// Queries on which a property has failed.
 const REGRESSIONS: &[&str] = &[
+    "service=consul&workload=cron&storage=fencing&lease=15&every=60&hold=90&work=0.1&pause=3.5&outage=7",
     "service=redis&workload=leader&lease=2&outage=20&wait=25",
     "library=node-redlock&lease=5&renew=on&work=4&pause=12&wait=25&acquire=3",
     "service=kubernetes&workload=cron&storage=conditional&every=300&deadline=2&work=0.1&pause=0&skew=0&outage=20&protects=data&lease=15",
