@@ -219,6 +219,9 @@ fn first_holder_and_waiter_survive_pause_within_limit_at_every_step() {
          &tick=2.629039&worst-backoff=on",
         "service=zookeeper&scenario=custom&lease=1.8701&pause=2.25&work=2.789&unlock=early\
          &latency=261.806&client-a=works&tick=1.35",
+        "service=redis&scenario=custom&lease=3&renew=on&check=on&work=3&latency=0",
+        "library=laravel&workload=update&scenario=custom&lease=3&renew=on&retry-work=on&work=3\
+         &hold=0.75&unlock=early&latency=0&client-a=checks&worst-backoff=on&release=safe&extend=blind",
     ];
     for lock in search_bases().take(sweep::input_count(150)).chain(regressions.map(resolve_query)) {
         let LimitValue::Finite(duration) = Limits::of(lock.setup()).pause.duration else {

@@ -41,7 +41,10 @@ pub fn holder_runs(lock: &Setup, is_outage: bool) -> Vec<Setup> {
     if profile.is_random && has_queue || profile.is_timed_by_waiters() && !is_outage {
         run.backoff = Backoff::Longest;
     }
-    let behaviors = [run].into_iter().chain(with_a_behaving_like_b(&run));
+    // Steps that coincide without latency can come in a worse order than with the shortest one.
+    let instant = lock.max_latency().is_zero().then_some(Setup { latency: Duration::ZERO, ..run });
+    let behaviors = ([run].into_iter().chain(instant))
+        .flat_map(|run| [run].into_iter().chain(with_a_behaving_like_b(&run)));
     let tenures = behaviors.flat_map(|run| with_min_hold_as_work(&run).into_iter().chain([run]));
     let may_wait = has_queue && is_outage;
     let positions = tenures.flat_map(|run| {
