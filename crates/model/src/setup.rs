@@ -14,8 +14,8 @@ use super::network::Transport;
 use super::node::ClientId;
 use super::outcome::StorageGuarantee;
 use super::protocol::{
-    ClientRules, ConnectionPolicy, LockOptions, Protocol, RecordRules, RenewalRetry,
-    SilenceTimeout, reply_timeout, round_trip_timeout,
+    ClientRules, ConnectionPolicy, LockOptions, Protocol, RecordRules, ReleaseTimeout,
+    RenewalRetry, SilenceTimeout, reply_timeout, round_trip_timeout,
 };
 use super::random::Backoff;
 use super::service::{Service, ServiceProfile};
@@ -494,6 +494,11 @@ impl Setup {
             late_reply_grace: rules
                 .late_reply_margin
                 .map(|margin| deadline.saturating_sub(margin + retry_window)),
+            release_timeout: match rules.release_timeout {
+                ReleaseTimeout::Never => None,
+                ReleaseTimeout::After(timeout) => Some(timeout),
+                ReleaseTimeout::RenewalDeadline => self.deadline,
+            },
             request_timeout: RecordRules::request_timeout(deadline),
             max_latency: self.max_latency(),
             client_rules: self.client_rules,

@@ -108,9 +108,8 @@ fn with_values_of(base: Params, witness: &Setup) -> Params {
         check: b.checks_lease,
         abort_on_lease_loss: a.abort.max(b.abort) == AbortPolicy::OnLocalExpiry,
         hold: witness.workload.min_hold(),
-        // Without renewals, a library may still derive its other timings from these.
-        interval: if witness.has_renewals() { witness.interval } else { base.interval },
-        deadline: if witness.has_renewals() { witness.deadline } else { base.deadline },
+        interval: witness.interval,
+        deadline: witness.deadline,
         latency: witness.latency,
         jitter: witness.jitter,
         seed: witness.seed,

@@ -13,6 +13,17 @@ pub enum ClientRules {
     Keys(KeyClientRules),
 }
 
+/// When a client stops trying to release its lock.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub enum ReleaseTimeout {
+    /// It keeps trying.
+    Never,
+    /// After this duration.
+    After(Duration),
+    /// After as long as it tries to renew, if it has a renewal deadline.
+    RenewalDeadline,
+}
+
 /// The behavior of a client library that holds its lock through a session.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct SessionClientRules {
@@ -46,9 +57,8 @@ pub struct SessionClientRules {
     /// How long a request other than a renewal stalls if it arrives during a leader election. Zero
     /// if the next leader handles it.
     pub election_stall: Duration,
-    /// How long the client tries to release the lock before it leaves the session to expire. `None`
-    /// means forever.
-    pub release_timeout: Option<Duration>,
+    /// How long the client tries to release the lock before it leaves the session to expire.
+    pub release_timeout: ReleaseTimeout,
     /// Whether the library answers a denied renewal by acquiring the lock again, and reports the loss only
     /// if the lock is taken.
     pub reacquires_free_lock: bool,
@@ -68,7 +78,7 @@ impl SessionClientRules {
         keeps_session: false,
         notification_delay: Duration::ZERO,
         election_stall: Duration::ZERO,
-        release_timeout: None,
+        release_timeout: ReleaseTimeout::Never,
         reacquires_free_lock: false,
     };
 
@@ -226,6 +236,14 @@ impl ClientRules {
             ClientRules::Sessions(rules) => rules.renewal_delay,
             ClientRules::Keys(rules) => rules.renewal_delay,
         }
+    }
+
+    /// Returns these rules for a client that has no renewal deadline.
+    pub(crate) fn without_deadline(mut self) -> ClientRules {
+        if let ClientRules::Sessions(rules) = &mut self {
+            rules.deadline_margin = Duration::ZERO;
+        }
+        self
     }
 
     /// Returns the best case of these rules, with the shortest possible retry and takeover delays.

@@ -16,7 +16,7 @@ mod sessions;
 
 pub(crate) use client::LockClient;
 pub use client_rules::{
-    CleanupPolicy, ClientRules, KeyClientRules, RenewalRetry, RequestErrorPolicy,
+    CleanupPolicy, ClientRules, KeyClientRules, ReleaseTimeout, RenewalRetry, RequestErrorPolicy,
     SessionClientRules,
 };
 pub(crate) use options::{LockEvent, LockOptions, reply_timeout, round_trip_timeout};

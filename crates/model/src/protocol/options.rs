@@ -32,6 +32,8 @@ pub struct LockOptions {
     /// How long after `renewal_deadline` a client that resumes still reads a reply, if there is a
     /// limit.
     pub late_reply_grace: Option<Duration>,
+    /// How long the client tries to release the lock, if there is a limit.
+    pub release_timeout: Option<Duration>,
     /// How long the client waits for a request that reached the server but has stalled there. It
     /// applies only to protocols that can tell such a request from a lost one.
     pub request_timeout: Duration,

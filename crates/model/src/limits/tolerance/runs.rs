@@ -63,9 +63,13 @@ fn with_a_behaving_like_b(run: &Setup) -> Option<Setup> {
     });
     (like_b != *run).then(|| match like_b.has_renewals() {
         true => like_b,
-        false => {
-            Setup { interval: None, deadline: None, renewal_abort: AbortPolicy::Never, ..like_b }
-        }
+        false => Setup {
+            interval: None,
+            deadline: None,
+            renewal_abort: AbortPolicy::Never,
+            client_rules: like_b.client_rules.without_deadline(),
+            ..like_b
+        },
     })
 }
 

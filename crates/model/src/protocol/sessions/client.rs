@@ -143,7 +143,7 @@ impl SessionLock {
         if self.state == SessionState::Releasing {
             context.report(Fact::ReleaseRetried(self.id));
         }
-        if let Some(timeout) = self.options.client_rules.sessions().release_timeout {
+        if let Some(timeout) = self.options.release_timeout {
             self.release_deadline.get_or_insert(context.now + timeout);
         }
         (self.state, self.renew_at, self.retry_at) = (SessionState::Releasing, None, None);

@@ -11,7 +11,7 @@
 
 pub(super) mod syntax;
 
-use locksim_model::protocol::{ClientRules, SessionClientRules, Transport};
+use locksim_model::protocol::{ClientRules, ReleaseTimeout, SessionClientRules, Transport};
 use locksim_model::service::Etcd;
 use locksim_model::{AbortPolicy, Duration, Service, ServiceKind, Setup};
 
@@ -43,7 +43,7 @@ impl Settings {
             renewal_delay: Duration::from_millis(500),
             times_renewal_from_reply: true,
             election_stall: Duration::from_secs(7),
-            release_timeout: Some(self.ttl),
+            release_timeout: ReleaseTimeout::After(self.ttl),
             ..SessionClientRules::STANDARD
         });
         abort_on(setup, AbortPolicy::OnLockLost);

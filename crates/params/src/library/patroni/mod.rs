@@ -16,7 +16,7 @@
 
 pub(super) mod syntax;
 
-use locksim_model::protocol::{ClientRules, SessionClientRules, Transport};
+use locksim_model::protocol::{ClientRules, ReleaseTimeout, SessionClientRules, Transport};
 use locksim_model::{AbortPolicy, Duration, ServiceKind, Setup};
 
 use super::settings::{Relation, Rule, abort_on};
@@ -86,7 +86,7 @@ impl Settings {
             suspends_leadership: true,
             reacquires_free_lock: true,
             notification_delay: Duration::from_millis(300),
-            release_timeout: self.retry_timeout,
+            release_timeout: ReleaseTimeout::RenewalDeadline,
             ..SessionClientRules::STANDARD
         });
         abort_on(setup, AbortPolicy::OnLockLost);
