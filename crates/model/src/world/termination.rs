@@ -154,12 +154,13 @@ impl World {
     }
 
     /// Returns whether a holder that keeps renewing can still lose its lock. If its renewals are
-    /// only just in time, jitter decides each of them anew.
+    /// only just in time, jitter or the phase of the service's scans decides each anew.
     fn may_lapse(&self, holder: ClientId) -> bool {
         let setup = self.setup();
+        let renewals_differ = !setup.jitter.is_zero() || !self.profile().scan_period.is_zero();
         self.has_lapsing_key()
             || self.lapses_by_rival_clock(holder)
-            || !setup.jitter.is_zero() && setup.can_renew_too_late()
+            || renewals_differ && setup.can_renew_too_late()
     }
 
     /// Returns whether a holder's key expires between its renewals. Even if each renewal recreates

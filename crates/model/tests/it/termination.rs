@@ -34,6 +34,10 @@ fn finished_runs() -> impl Iterator<Item = (Params, Trace)> {
         // The hung holder reconnects before each renewal, and at last does so too late.
         "service=zookeeper&scenario=hang&storage=conditional&lease=2.662&work=1&hold=0.48&interval=1.85\
          &unlock=early&jitter=244.257&tick=1.102466&worst-backoff=on",
+        // Without jitter, the tick on which that happens decides.
+        "service=zookeeper&workload=leader&scenario=custom&lease=1.173145&abort=on&retry-work=on&work=0\
+         &interval=1.972&deadline=2.1&clients=3&starts=2&tick=2.35&max-session=1.859454&worst-backoff=on\
+         &faults=hang:A:work~2",
         // B is elected after its library has given up on the session.
         "workload=leader&scenario=custom&lease=4&work=0&latency=0&starts=0.052&recheck=off\
          &faults=forget:service:read~1.25:5.55436",
@@ -176,7 +180,7 @@ fn hung_holder_whose_key_lapses_between_renewals_leaves_the_end_open() {
 }
 
 #[test]
-fn hung_holder_blocks_forever_only_if_jitter_cannot_make_a_renewal_late() {
+fn hung_holder_blocks_forever_only_if_no_renewal_can_be_late() {
     use RunEndReason::{Complete, Deadlock, Truncated};
     for (query, ending) in [
         ("service=redis&interval=4.9&latency=100&jitter=1", Deadlock),
