@@ -31,6 +31,7 @@ use crate::support::{assessment, checks};
 
 /// Queries on which a property has failed.
 const REGRESSIONS: &[&str] = &[
+    "service=redis&workload=cron&lease=60&renew=off&every=60&hold=90&work=0.1&outage=20",
     "service=consul&workload=cron&storage=fencing&lease=15&every=60&hold=90&work=0.1&pause=3.5&outage=7",
     "service=redis&workload=leader&lease=2&outage=20&wait=25",
     "library=node-redlock&lease=5&renew=on&work=4&pause=12&wait=25&acquire=3",
@@ -345,6 +346,7 @@ fn tolerance_falls_only_to_fix_an_error_and_is_then_named() {
             FindingId::LockNeverExpires,
             FindingId::SplitBrain,
             FindingId::InvalidSettings,
+            FindingId::HoldLongerThanPeriod,
             // A minimum hold exposes a short job to faults for longer.
             FindingId::SkewNotTolerated,
         ];
