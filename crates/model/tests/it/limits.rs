@@ -455,6 +455,29 @@ fn holder_survives_outage_within_limit() {
 }
 
 #[test]
+fn lock_that_expires_without_a_fault_tolerates_no_outage() {
+    for workload in ["update", "cron"] {
+        let mut lost = 0;
+        for work in (900..2_000).step_by(50).map(millis) {
+            let query = format!("workload={workload}&lease=2&renew=off&work={work}&latency=245");
+            let lock = *resolve_query(&query).setup();
+            let expires = (0..500).step_by(10).any(|delay| {
+                let run = lock.with_faults([]).with_start(A, at_millis(delay));
+                let mut events = Trace::of(&run.with_start(B, at_millis(delay + 1))).events;
+                let release = (events.iter())
+                    .position(|it| it.client() == Some(A) && it.kind == EventKind::Releasing);
+                events.truncate(release.unwrap_or(usize::MAX));
+                loses_lock_in(&lock, &events)
+            });
+            let limit = Limits::of(&lock).outage(OutageMode::Hang).duration;
+            assert!(!expires || limit == LimitValue::Impossible, "{query}: {limit:?}");
+            lost += usize::from(expires);
+        }
+        assert!(lost > 0, "{workload}");
+    }
+}
+
+#[test]
 fn outage_limit_holds_if_a_round_trip_outlasts_the_retry_window() {
     for latency in [1_400.0, 1_500.0, 1_600.0, 1_892.685, 2_400.0, 2_600.0, 3_100.0, 4_500.0] {
         for rest in ["work=40", "work=4", "workload=leader", "work=60&lease=30&interval=4"] {

@@ -50,7 +50,13 @@ pub fn holder_runs(lock: &Setup, is_outage: bool) -> Vec<Setup> {
     let positions = tenures.flat_map(|run| {
         queue_positions(run, has_queue).chain(with_queue_wait_as_work(&run).filter(|_| may_wait))
     });
-    let mut runs: Vec<Setup> = positions.flat_map(|run| worst_offsets(run, is_outage)).collect();
+    let offsets = |run: Setup| {
+        // Before an outage begins, it is still the service that ends a lease.
+        let may_expire = !all_renew_until_release(&run) || run.can_expire_without_fault();
+        let by_service = (is_outage && may_expire).then(|| worst_offsets(run, false));
+        worst_offsets(run, is_outage).into_iter().chain(by_service.into_iter().flatten())
+    };
+    let mut runs: Vec<Setup> = positions.flat_map(offsets).collect();
     runs.dedup();
     runs
 }
