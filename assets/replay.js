@@ -1,4 +1,6 @@
 // Starts the app and replays the input that the static HTML received during loading.
+import "./translation.js";
+
 const root = document.documentElement;
 const container = document.getElementById("simulator");
 

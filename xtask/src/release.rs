@@ -45,7 +45,7 @@ pub fn finalize(sh: &Shell, url: Option<&str>) -> Result<()> {
             sh.write_file(&file, minify.quiet().read()?)?;
         }
         // These are now part of other files.
-        for name in ["replay.js", "figure.css", "figure-tools.css"] {
+        for name in ["replay.js", "translation.js", "figure.css", "figure-tools.css"] {
             sh.remove_path(Path::new("dist").join(name))?;
         }
         let folder = move_to_hashed_dir(sh)?;

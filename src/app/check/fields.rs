@@ -76,7 +76,7 @@ fn Field(check: CheckState, input: FormField) -> impl IntoView {
     view! {
         <div class="field">
             <label for=id.clone()>
-                {if input.is_code() { Either::Left(view! { <code>{label}</code> }) } else { Either::Right(label) }}
+                {if input.is_code() { Either::Left(view! { <code translate="no">{label}</code> }) } else { Either::Right(label) }}
                 " " <small>{move || input.hint(&check.input())}</small>
             </label>
             {control}

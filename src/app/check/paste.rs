@@ -74,6 +74,7 @@ pub fn PasteBox(check: CheckState) -> impl IntoView {
                 id="paste"
                 node_ref=textarea
                 rows="3"
+                translate="no"
                 placeholder="lock.tryLock(5, 30, TimeUnit.SECONDS)"
                 aria-describedby="paste-status"
                 autocomplete="off"
@@ -117,7 +118,7 @@ fn Excerpt(check: CheckState) -> impl IntoView {
     let line = move |ExcerptLine { number, fragments, remarks }| {
         view! {
             <li value=number>
-                <code>{fragments.into_iter().map(fragment).collect_view()}</code>
+                <code translate="no">{fragments.into_iter().map(fragment).collect_view()}</code>
                 " " <small>{remarks}</small>
             </li>
         }

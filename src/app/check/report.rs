@@ -104,7 +104,7 @@ pub fn Details(check: CheckState, response: Arc<Response<ReportRequest>>) -> imp
         <details>
             <summary>"Run this check in CI"</summary>
             {move || view! { <Snippet code=CodeSnippet::new("Fails on an error, or if a requirement cannot be checked", &check.input().command()) /> }}
-            <p class="small">"To install the command, run " <code>"cargo install --locked --path crates/cli"</code> " in a clone of this project."</p>
+            <p class="small">"To install the command, run " <code translate="no">"cargo install --locked --path crates/cli"</code> " in a clone of this project."</p>
         </details>
         <details>
             <summary>"Assumptions"</summary>
@@ -161,7 +161,7 @@ fn Findings(findings: Vec<FindingText>) -> impl IntoView {
             <li>
                 <b>{it.title()}</b> " " {it.explanation} " "
                 {it.witness.map(|query| view! { <a href=format!("./?{query}")>"View run"</a> })}
-                " " <code>{it.id}</code>
+                " " <code translate="no">{it.id}</code>
             </li>
         }
     };
@@ -200,7 +200,7 @@ fn Snippet(code: CodeSnippet) -> impl IntoView {
                 <span>{code.label}</span>
                 <CopyButton label="Copy" text=Signal::stored(copied) />
             </div>
-            <pre class="code" tabindex="0">{lines}</pre>
+            <pre class="code" translate="no" tabindex="0">{lines}</pre>
         </div>
     }
 }

@@ -31,7 +31,7 @@ fn guide_and_docs_cover_every_parameter_attribute_and_event() {
     for name in keys.chain(attributes).chain(events) {
         let is_documented = REFERENCE.iter().any(|text| text.contains(&format!("`{name}`")));
         assert!(is_documented, "{name}");
-        assert!(guide.contains(&format!("<code>{name}</code>")), "{name}");
+        assert!(guide.contains(&format!("<code translate=\"no\">{name}</code>")), "{name}");
     }
 }
 
@@ -67,5 +67,5 @@ fn scripting_example_has_no_blank_lines() {
 
 #[test]
 fn guide_has_no_empty_code_elements() {
-    assert!(!guide().contains("<code></code>"));
+    assert!(!guide().contains("\"></code>"));
 }

@@ -255,7 +255,7 @@ fn library_messages_are_listed_under_their_symptom_and_link_to_run() {
     let page = super::generated("incidents.html").replace("&#39;", "'");
     for message in LibrarySpec::all().flat_map(|library| library.messages) {
         let symptom = page.split("<li id=\"").find(|it| it.starts_with(message.symptom.keyword()));
-        let shown = format!("<samp>{}</samp>", message.text);
+        let shown = format!("<samp translate=\"no\">{}</samp>", message.text);
         let (_, after) = symptom.and_then(|it| it.split_once(&shown)).expect(message.text);
         let causes = after.split("</p>").next().unwrap_or_default();
         assert!(causes.contains("<a href=\"./?library="), "{}", message.text);

@@ -54,5 +54,5 @@ fn Code(spans: Vec<CodeSpan>) -> impl IntoView {
         };
         view! { <span class=class>{text}</span> }
     };
-    view! { <code>{spans.into_iter().map(span).collect_view()}</code> }
+    view! { <code translate="no">{spans.into_iter().map(span).collect_view()}</code> }
 }

@@ -337,7 +337,7 @@ fn FaultTextArea(editor: Editor) -> impl IntoView {
                 prop:value=printed
                 on:change:target=move |event| enter(event.target().value())
             ></textarea>
-            <p class="small">"Examples: "<code>{faults::describe_allowed()}</code>"."</p>
+            <p class="small">"Examples: "<code translate="no">{faults::describe_allowed()}</code>"."</p>
         </details>
     }
 }

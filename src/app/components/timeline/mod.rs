@@ -99,7 +99,7 @@ fn prerendered() -> impl IntoView {
         let height =
             (url.place() != Placement::Sidebar).then(|| format!("--height: {}", diagram.height));
         let diagram = svg(&diagram, &label);
-        view! { <div class=format!("prerendered {class}") style=height inner_html=diagram></div> }
+        view! { <div class=format!("prerendered {class}") style=height translate="no" inner_html=diagram></div> }
     };
     let widths = match url.place() {
         Placement::Page | Placement::Lesson => PAGE_WIDTHS,
