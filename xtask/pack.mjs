@@ -30,6 +30,8 @@ const constants = (values) =>
     .map(([name, value]) => `export const ${name} = ${JSON.stringify(value)};`)
     .join("");
 
+const OLDEST_BROWSERS = text(source("xtask/oldest-browsers.txt")).trim().split(",");
+
 function write(folder, files) {
   for (const [name, content] of Object.entries(files)) {
     mkdirSync(dirname(join(folder, name)), { recursive: true });
@@ -74,7 +76,7 @@ async function bundle(entry, options) {
   const defaults = {
     bundle: true,
     minify: true,
-    target: "es2022",
+    target: OLDEST_BROWSERS,
     write: false,
     logLevel: "error",
     loader: { ".css": "text" },
@@ -92,7 +94,7 @@ async function bundle(entry, options) {
 const withFetch = (entry, fetch) =>
   bundle(entry, { inject: [source(fetch)], define: { "import.meta.url": '"pack:/"' } });
 
-const style = (file) => transformSync(text(join(site, basename(file))), { loader: "css", minify: true }).code;
+const style = (file) => transformSync(text(join(site, basename(file))), { loader: "css", minify: true, target: OLDEST_BROWSERS }).code;
 const named = (file) => [basename(file), readFileSync(file)];
 const appPacks = pack([
   // Figures never open the checker or the lesson, so their chunks are excluded.

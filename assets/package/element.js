@@ -26,6 +26,13 @@ const createElement = (name, properties, ...children) => {
   return element;
 };
 
+// Firefox has the property `role` only from version 119 on.
+const createWithRole = (name, role) => {
+  const element = document.createElement(name);
+  element.setAttribute("role", role);
+  return element;
+};
+
 /** Defines the element. `load` fetches a pack by name. `site` is the simulator's URL, if known. */
 export function define(load, site) {
   // Custom elements do not exist on a server, and a page may include this script more than once.
@@ -45,9 +52,9 @@ const Base = /** @type {typeof HTMLElement} */ (globalThis.HTMLElement ?? Object
 class LockSimulator extends Base {
   #load;
   #site;
-  #notice = createElement("p", { role: "alert" });
+  #notice = createWithRole("p", "alert");
   #caption = createElement("figcaption");
-  #status = createElement("span", { role: "status" });
+  #status = createWithRole("span", "status");
   #link = createElement("a", { textContent: "Open this run in the full simulator" });
   #container = createElement("div");
   #frame;

@@ -26,6 +26,10 @@ const APP_FILES: [&str; 9] = [
     "lock-simulator_bg.wasm",
 ];
 
+/// The oldest browsers in which a release must be usable, as targets for esbuild. `pack.mjs` reads the
+/// same file, and the README names them.
+const OLDEST_BROWSERS: &str = include_str!("../oldest-browsers.txt").trim_ascii_end();
+
 /// The content security policy: pages may load and run only the site's own files.
 const CONTENT_SECURITY_POLICY: &str = "default-src 'none'; script-src 'self' 'wasm-unsafe-eval'; style-src 'self' \
                       'unsafe-inline'; img-src 'self' blob: data:; connect-src 'self'; \
@@ -40,7 +44,7 @@ pub fn finalize(sh: &Shell, url: Option<&str>) -> Result<()> {
             let file = Path::new("dist").join(name);
             let minify = cmd!(
                 sh,
-                "{esbuild} {file} --bundle --format=esm --minify --target=es2022 --charset=utf8 --log-level=error"
+                "{esbuild} {file} --bundle --format=esm --minify --target={OLDEST_BROWSERS} --charset=utf8 --log-level=error"
             );
             sh.write_file(&file, minify.quiet().read()?)?;
         }

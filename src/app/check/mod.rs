@@ -183,11 +183,14 @@ pub fn CheckPage() -> impl IntoView {
 }
 
 fn focus_field(key: &str) {
-    if let Ok(Some(section)) = document().query_selector(&format!("details:has(#field-{key})")) {
+    let selector = format!("#field-{key}");
+    if let Some(field) = browser::find(&selector)
+        && let Ok(Some(section)) = field.closest("details")
+    {
         let _ = section.set_attribute("open", "");
     }
-    browser::focus(&format!("#field-{key}"));
-    browser::scroll_into_view(&format!("#field-{key}"));
+    browser::focus(&selector);
+    browser::scroll_into_view(&selector);
 }
 
 fn scroll_to_report() {

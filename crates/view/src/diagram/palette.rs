@@ -15,7 +15,7 @@ impl Rgb {
     }
 
     /// Returns the color in CSS hex notation.
-    pub(crate) fn to_hex(self) -> String {
+    pub fn to_hex(self) -> String {
         let Rgb(red, green, blue) = self;
         format!("#{red:02x}{green:02x}{blue:02x}")
     }
@@ -225,20 +225,28 @@ impl ColorRole {
     }
 }
 
-/// Returns the style sheet that defines the colors of the page and its diagrams.
+/// Returns the style sheet that defines the colors of the page and its diagrams. The theme is that of
+/// `data-theme` on the root element, or else the system's. Print is always light.
+///
+/// The dark colors are listed twice, because browsers from before 2024 have no `light-dark()`.
 pub fn style_sheet() -> String {
-    let declaration = |role: ColorRole| {
-        let [light, dark] = [Theme::Light, Theme::Dark].map(|theme| role.color(theme).to_hex());
-        let value = if light == dark { light } else { format!("light-dark({light}, {dark})") };
-        format!("  {}: {value};\n", role.css_property())
-    };
-    let declarations: String = ColorRole::all().map(declaration).collect();
+    let light = declarations(Theme::Light);
+    let dark = declarations(Theme::Dark);
     format!(
         "/* Made from crates/view/src/diagram/palette.rs by cargo xtask codegen */\n\
-         :root {{\n  color-scheme: light dark;\n{declarations}}}\n\
+         :root {{\n  color-scheme: light dark;\n{light}}}\n\
          :root[data-theme=\"light\"] {{ color-scheme: light; }}\n\
-         :root[data-theme=\"dark\"] {{ color-scheme: dark; }}\n"
+         :root[data-theme=\"dark\"] {{ color-scheme: dark; }}\n\
+         @media screen and (prefers-color-scheme: dark) {{ :root:not([data-theme=\"light\"]) {{\n{dark}}} }}\n\
+         @media screen {{ :root[data-theme=\"dark\"] {{\n{dark}}} }}\n"
     )
+}
+
+/// Returns one line of CSS for each color of `theme`.
+fn declarations(theme: Theme) -> String {
+    let declaration =
+        |role: ColorRole| format!("  {}: {};\n", role.css_property(), role.color(theme).to_hex());
+    ColorRole::all().map(declaration).collect()
 }
 
 #[cfg(test)]
