@@ -23,8 +23,8 @@ pub fn use_theme() -> Signal<Theme> {
     Signal::derive(move || if dark.get() { Theme::Dark } else { Theme::Light })
 }
 
-/// Paints shapes on a canvas. The size is in CSS pixels, and `ratio` is device pixels per CSS
-/// pixel.
+/// Paints the theme's background and the shapes on a canvas. The size is in CSS pixels, and `ratio`
+/// is device pixels per CSS pixel.
 pub fn paint(
     canvas: &web_sys::HtmlCanvasElement,
     (width, height): (f64, f64),
@@ -42,14 +42,19 @@ pub fn paint(
     else {
         return;
     };
-    // Shape coordinates are scaled up by `SUBPIXEL_SCALE`.
-    let scale = ratio / diagram::SUBPIXEL_SCALE;
-    let _ = context.scale(scale, scale);
+
     // A dark page prints in the light theme, and without its background.
     let background = host_background().filter(|_| is_dark() == (theme == Theme::Dark));
     let color = |role: ColorRole| {
         background.map_or_else(|| role.color(theme), |host| role.color_on(host, theme))
     };
+    // A browser or an extension can darken the page without telling us, but leaves the canvas alone.
+    context.set_fill_style_str(&color(ColorRole::Background).to_hex());
+    context.fill_rect(0.0, 0.0, canvas.width().into(), canvas.height().into());
+
+    // Shape coordinates are scaled up by `SUBPIXEL_SCALE`.
+    let scale = ratio / diagram::SUBPIXEL_SCALE;
+    let _ = context.scale(scale, scale);
     if let Some(mut backend) = CanvasBackend::with_canvas_object(canvas.clone()) {
         // If painting fails, the canvas stays empty, and the caption still describes the run.
         let _ = diagram::paint(shapes, &color, &mut backend);
