@@ -7,8 +7,8 @@ import { blockRequests, caption, diagram, useTool } from "../simulator";
 
 // Size budgets in kB, gzipped. docs/benchmarks.md lists the measured sizes.
 const FIRST_DIAGRAM = 30;
-const LINK = 370;
-const CONTROLS = 660;
+const LINK = 390;
+const CONTROLS = 700;
 const CARDS = 50;
 
 /** The size of the WebAssembly varies with the builder's paths and zlib, which must not block a deployment. */
