@@ -1,8 +1,12 @@
 // Generated from the keys of the pages by cargo xtask codegen.
 // Tells the styles and `start.js` whether the URL names a run or a step. It blocks rendering, so that
 // the introduction shifts nothing.
-if (
-  {"lesson":["step","present"],"simulator":["exercise","library","service","workload","scenario","storage","fence-reads","lease","pause","pause-at","outage-mode","renew","check","abort","retry-work","work","every","schedule","hold","interval","deadline","renew-threshold","manager","unlock","shutdown","clients","latency","jitter","seed","faults","client-a","starts","tick","max-session","lock-delay","db-time","pool","keepalive","worst-backoff","nodes","retry","tries","max-wait","once","token","release","extend","recheck","lag","clock","slew","sequencer","restart","t","embed","controls","explanation","state","quiz","ask","map","client-view","present","impossible","fencing","compare","mark","down","obey","again","job","maxsession","lockdelay","dbtime","unlucky","veil"]}
-    [document.documentElement.dataset.page].some((key) => new URLSearchParams(location.search).has(key))
-)
-  document.documentElement.dataset.linked = "";
+{
+  const query = new URLSearchParams(location.search);
+  // Other sites use `t` for a timestamp or a tracking code, which the app drops.
+  const isTime = (text) => /^[\d. dhimns]+$/.test(text) && Number.parseFloat(text) <= 3600000;
+  if (!query.getAll("t").some(isTime)) query.delete("t");
+  const keys = {"lesson":["step","present"],"simulator":["exercise","library","service","workload","scenario","storage","fence-reads","lease","pause","pause-at","outage-mode","renew","check","abort","retry-work","work","every","schedule","hold","interval","deadline","renew-threshold","manager","unlock","shutdown","clients","latency","jitter","seed","faults","client-a","starts","tick","max-session","lock-delay","db-time","pool","keepalive","worst-backoff","nodes","retry","tries","max-wait","once","token","release","extend","recheck","lag","clock","slew","sequencer","restart","t","embed","controls","explanation","state","quiz","ask","map","client-view","present","impossible","fencing","compare","mark","down","obey","again","job","maxsession","lockdelay","dbtime","unlucky","veil"]};
+  if (keys[document.documentElement.dataset.page].some((key) => query.has(key)))
+    document.documentElement.dataset.linked = "";
+}

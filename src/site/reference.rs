@@ -27,6 +27,14 @@ fn content_keys_json() -> String {
         .to_string()
 }
 
+/// Returns the greatest valid value of `t`, in seconds.
+fn max_time_seconds() -> String {
+    match &schema::TIME.kind {
+        ValueKind::Seconds(range) => range.end().to_string(),
+        _ => unreachable!("`t` is a duration in seconds"),
+    }
+}
+
 /// Returns a JSON array of the URL parameters that accept the value `on`. The custom element treats
 /// them as boolean attributes.
 pub fn boolean_keys_json() -> String {

@@ -44,6 +44,7 @@ mod scenario;
 pub mod schema;
 pub mod search;
 mod start_times;
+mod typed_number;
 mod validation;
 mod witness;
 
@@ -244,7 +245,7 @@ impl Query {
                 None if parser.notices.len() >= MAX_NOTICES => {
                     parser.notices.push(Notice::unknown_key(&name, None))
                 }
-                None => parser.notices.push(PageKeys::of_run().unknown_key(&name)),
+                None => parser.notices.push(PageKeys::of_run().unknown_key(&name, &value)),
                 Some(key) => parser.parse_key(key, &value),
             }
         }

@@ -122,6 +122,27 @@ impl Notice {
         *self != Notice::MapRemoved
     }
 
+    /// Returns whether the notice is about a value that its key never accepts, whatever the other
+    /// settings are.
+    pub(crate) fn is_malformed_value(&self) -> bool {
+        match self {
+            Notice::InvalidValue { .. } | Notice::InvalidFault { .. } | Notice::TooLong => true,
+            Notice::InCompare(notice) => {
+                matches!(**notice, Notice::UnknownKey { .. }) || notice.is_malformed_value()
+            }
+            Notice::UnknownKey { .. }
+            | Notice::MissingFaultTarget { .. }
+            | Notice::DuplicateKey { .. }
+            | Notice::NoEffect { .. }
+            | Notice::ContradictsCode { .. }
+            | Notice::FencingAliasIgnored
+            | Notice::UnsupportedStorageCheck { .. }
+            | Notice::ConflictingValue { .. }
+            | Notice::MapRemoved
+            | Notice::Omitted(_) => false,
+        }
+    }
+
     /// Returns the name of the URL parameter whose value was rejected, if the notice is about a
     /// single parameter.
     pub fn key(&self) -> Option<&'static str> {

@@ -116,10 +116,7 @@ pub fn NumberField(
     let change = Change::Adjustment(key.name);
     let on_input = move |typed: String| {
         let before = draft.get().map_or(url.query().params, |draft| draft.before);
-        draft.set(Some(Draft {
-            before,
-            has_unit: typed.contains(|c: char| c.is_ascii_alphabetic()),
-        }));
+        draft.set(Some(Draft { before, has_unit: typed.contains(char::is_alphabetic) }));
         error.set(None);
         if let Ok(value) = parse_input(&before, key, &typed) {
             // Start from the same run each time, because a prefix such as the 1 of 15 may have

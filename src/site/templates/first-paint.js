@@ -1,8 +1,12 @@
 // Generated from the keys of the pages by cargo xtask codegen.
 // Tells the styles and `start.js` whether the URL names a run or a step. It blocks rendering, so that
 // the introduction shifts nothing.
-if (
-  {{ self::content_keys_json() }}
-    [document.documentElement.dataset.page].some((key) => new URLSearchParams(location.search).has(key))
-)
-  document.documentElement.dataset.linked = "";
+{
+  const query = new URLSearchParams(location.search);
+  // Other sites use `t` for a timestamp or a tracking code, which the app drops.
+  const isTime = (text) => /^[\d. dhimns]+$/.test(text) && Number.parseFloat(text) <= {{ self::max_time_seconds() }};
+  if (!query.getAll("t").some(isTime)) query.delete("t");
+  const keys = {{ self::content_keys_json() }};
+  if (keys[document.documentElement.dataset.page].some((key) => query.has(key)))
+    document.documentElement.dataset.linked = "";
+}

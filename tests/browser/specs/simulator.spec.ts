@@ -236,6 +236,22 @@ test("typing takes effect without rewriting the field, and an invalid end restor
   await expect(page).toHaveURL(/\/locks\/$/);
 });
 
+test("a field accepts local spellings of a number", async ({ page }) => {
+  await open(page);
+  const { pause } = controls(page);
+  for (const [typed, seconds] of [
+    ["2,5 s", "2.5"],
+    ["１２", "12"],
+    ["3。5", "3.5"],
+    ["4，5", "4.5"],
+  ]) {
+    await pause.fill(typed);
+    await pause.press("Enter");
+    await expect(pause).toHaveValue(seconds);
+    expect(new URL(page.url()).search).toBe(`?pause=${seconds}`);
+  }
+});
+
 test("a field in Options keeps the focus when its value makes another option relevant", async ({ page }) => {
   await open(page);
   await useTool(page, "Options");

@@ -73,7 +73,17 @@ impl CheckQuery {
         ];
         names.extend(RequirementKey::KEYWORDS);
         names.extend(lock_keys().map(|key| key.name));
-        PageKeys::new(&names, &[Scope::Key, Scope::Requirement])
+        PageKeys::new(&names, &[Scope::Key, Scope::Requirement], CheckQuery::accepts)
+    }
+
+    /// Returns whether each value in a query string is valid for its key, whatever the lock is.
+    fn accepts(text: &str) -> bool {
+        let mut parser = QueryParser::new(Query::default());
+        let mut check = CheckQuery::of_lock(parser.query.params);
+        for (name, value) in form_urlencoded::parse(text.as_bytes()) {
+            check.parse_pair(&mut parser, &name, &value);
+        }
+        parser.notices.is_empty()
     }
 
     /// Returns the keys in the query string `stated` that make no difference to this lock.
@@ -121,7 +131,7 @@ impl CheckQuery {
                     self.unmodeled =
                         self.unmodeled.with(parse_keywords(parser, UNMODELED_KEY, value))
                 }
-                _ => parser.notices.push(CheckQuery::keys().unknown_key(name)),
+                _ => parser.notices.push(CheckQuery::keys().unknown_key(name, value)),
             }
         }
     }

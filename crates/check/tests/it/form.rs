@@ -40,6 +40,23 @@ fn page_keeps_exactly_the_keys_that_the_parser_knows() {
 }
 
 #[test]
+fn similar_key_is_foreign_if_its_value_does_not_fit() {
+    let keys = CheckQuery::keys();
+    assert_eq!(keys.drop_foreign("story=42&wail=x&leese=unknown&stor=s3"), "leese=unknown&stor=s3");
+}
+
+#[test]
+fn library_field_accepts_local_spellings_of_numbers() {
+    let query = CheckQuery::parse("library=client-go").0;
+    let lease = CheckForm::of(&query).find("lease").expect("the form has a lease");
+    let enter = |text| lease.apply_input(text, &query).map(|query| query.print());
+    for (typed, ascii) in [("２０", "20"), ("20,0 s", "20"), ("0。5m", "30")] {
+        assert_eq!(enter(typed), Ok(enter(ascii).expect("a valid lease")), "{typed}");
+    }
+    assert!(enter("20,000").is_err_and(|error| error.contains("is ambiguous")));
+}
+
+#[test]
 fn query_rejects_scenario_parameters_and_invalid_values() {
     for text in ["scenario=crash", "seed=3", "faults=crash:A:1", "ask=lease"] {
         assert!(CheckQuery::parse(text).1[0].to_string().starts_with("Unknown key"), "{text}");

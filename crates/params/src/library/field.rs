@@ -4,6 +4,7 @@ use locksim_model::Duration;
 use locksim_model::service::ZooKeeper;
 
 use crate::library::{Field, FieldCondition, Unit};
+use crate::typed_number;
 use crate::{Params, Query, RenewalChoice, Value, parse_duration};
 
 const MINUTE: Duration = Duration::from_secs(60);
@@ -160,7 +161,9 @@ impl Field {
                 || key.kind.parse(&key.kind.print(Value::Duration(parse_duration(&input)?)));
             key.kind.parse(&input).or_else(as_duration)
         };
-        self.normalize_input(text).and_then(parse).and_then(apply).ok_or_else(|| {
+        let typed =
+            typed_number::normalize(text).map_err(|error| format!("{}: {error}", self.name))?;
+        self.normalize_input(&typed).and_then(parse).and_then(apply).ok_or_else(|| {
             let range = key.kind.min_max_text().map(|(min, max)| {
                 let [min, max] = [min, max].map(|bound| {
                     key.kind.parse(&bound).and_then(apply).map_or(bound, |it| self.print(&it))

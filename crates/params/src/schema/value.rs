@@ -14,7 +14,7 @@ use crate::durations::{
 use crate::quiz::{Quiz, QuizSubject};
 use crate::quoting::quotable;
 use crate::start_times::StartTimes;
-use crate::{Keyword, faults, ranges};
+use crate::{Keyword, faults, ranges, typed_number};
 
 /// The parsed value of a URL parameter.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -127,23 +127,20 @@ pub enum ValueKind {
 }
 
 impl ValueKind {
-    /// Parses text that a user typed into a form field. A decimal comma is accepted.
+    /// Parses text that a user typed into a form field. Fullwidth characters and local digits are
+    /// accepted, and so is a decimal comma, except in a list.
     ///
     /// # Errors
     ///
     /// Returns a message if the text is invalid, or if its comma could be a thousands separator.
     pub fn parse_user_input(&self, text: &str) -> Result<Value, String> {
-        let text = text.trim();
-        let decimal = text.replace(',', ".");
-        let value = self.parse(&decimal).ok_or_else(|| {
-            format!("“{}” is not valid. Expected {}.", quotable(text), self.range_with_units())
-        })?;
-        match text.split_once(',') {
-            Some((whole, rest)) if rest.len() == 3 && !whole.trim_start_matches('0').is_empty() => {
-                Err(format!("“{text}” is ambiguous. Enter {} or {whole}{rest}.", self.print(value)))
-            }
-            Some(_) | None => Ok(value),
-        }
+        let is_list = matches!(self, ValueKind::Faults | ValueKind::Starts | ValueKind::Controls);
+        let normalized =
+            if is_list { typed_number::to_ascii(text) } else { typed_number::normalize(text)? };
+        self.parse(&normalized).ok_or_else(|| {
+            let quoted = quotable(text.trim());
+            format!("“{quoted}” is not valid. Expected {}.", self.range_with_units())
+        })
     }
 
     /// Parses a value as written in a URL. Returns `None` if it is malformed or out of range.

@@ -24,8 +24,8 @@ fn foreign_keys_are_dropped_wherever_they_stand() {
 #[test]
 fn own_keys_and_old_spellings_keep_their_text_and_name_a_run() {
     let old = ALIASES.iter().filter(|alias| alias.scope == Scope::Key).map(|alias| alias.old);
-    let names = KEYS.iter().map(|key| key.name).chain(old).chain(["fencing", "compare", "%74"]);
-    for name in names {
+    let names = KEYS.iter().map(|key| key.name).chain(old).chain(["fencing", "compare", "%6Cease"]);
+    for name in names.filter(|name| *name != "t") {
         let (keys, pair) = (PageKeys::of_run(), format!("{name}=a%26b+c"));
         assert_eq!(keys.drop_foreign(&pair), pair);
         assert_eq!(keys.has_content_key(&pair), name != "theme", "{name}");
@@ -34,24 +34,48 @@ fn own_keys_and_old_spellings_keep_their_text_and_name_a_run() {
 
 #[test]
 fn likely_typo_gets_a_notice_that_names_the_intended_key() {
-    for (typo, key) in [
-        ("leese", "lease"),
-        ("lese", "lease"),
-        ("leases", "lease"),
-        ("wrok", "work"),
-        ("LEASE", "lease"),
-        ("Lock_Dealy", "lock-delay"),
-        ("db_time", "db-time"),
-        ("clienta", "client-a"),
-        ("Clients", "clients"),
-        ("vail", "client-view"),
-        ("fensing", "fencing"),
-        ("amp;pause", "pause"),
-        ("amp;amp;t", "t"),
+    for (typo, value, key) in [
+        ("leese", "4", "lease"),
+        ("lese", "4", "lease"),
+        ("leases", "4", "lease"),
+        ("wrok", "4", "work"),
+        ("LEASE", "4", "lease"),
+        ("Lock_Dealy", "4", "lock-delay"),
+        ("db_time", "on", "db-time"),
+        ("clienta", "checks", "client-a"),
+        ("Clients", "4", "clients"),
+        ("vail", "on", "client-view"),
+        ("fensing", "on", "fencing"),
+        ("comprae", "lease:4", "compare"),
+        ("fault", "crash:C:2", "faults"),
+        ("storag", "transaction", "storage"),
+        ("amp;pause", "4", "pause"),
+        ("amp;amp;t", "4", "t"),
     ] {
         let expected = format!("Unknown key: {typo}. Did you mean {key}? Ignoring {typo}.");
-        assert_eq!(notices(&format!("ref=a&{typo}=4")), [expected]);
-        assert!(!PageKeys::of_run().has_content_key(&format!("{typo}=4")), "{typo}");
+        assert_eq!(notices(&format!("ref=a&{typo}={value}")), [expected]);
+        assert!(!PageKeys::of_run().has_content_key(&format!("{typo}={value}")), "{typo}");
+    }
+}
+
+#[test]
+fn similar_key_is_foreign_if_its_value_does_not_fit() {
+    for pair in ["feed=rss", "word=lock", "cause=spam", "theme_=7", "faulty=1", "compares=2"] {
+        assert_eq!(PageKeys::of_run().drop_foreign(pair), "", "{pair}");
+        assert!(!Query::parse(pair).1[0].to_string().contains("Did you mean"), "{pair}");
+    }
+}
+
+#[test]
+fn time_is_foreign_unless_it_is_valid() {
+    let keys = PageKeys::of_run();
+    for pair in ["t=1700000000", "t=Zq7-x_9", "t=", "%74=x"] {
+        assert_eq!(keys.drop_foreign(&format!("pause=3&{pair}")), "pause=3", "{pair}");
+        assert_eq!(Query::parse(pair).1.len(), 1, "{pair}");
+    }
+    for pair in ["t=6.5", "t=1h+30m", "%74=1"] {
+        assert_eq!(keys.drop_foreign(pair), pair);
+        assert!(keys.has_content_key(pair), "{pair}");
     }
 }
 

@@ -31,7 +31,8 @@ pub struct LessonQuery {
 impl LessonQuery {
     /// Returns the keys of the lesson's page.
     pub fn keys() -> PageKeys {
-        PageKeys::new(&[STEP_KEY, schema::THEME.name, schema::PRESENT.name], &[])
+        let accepts = |pair: &str| LessonQuery::parse(pair).1.is_empty();
+        PageKeys::new(&[STEP_KEY, schema::THEME.name, schema::PRESENT.name], &[], accepts)
     }
 
     /// Parses a query string, with or without the leading question mark. Also returns a message for
@@ -43,7 +44,7 @@ impl LessonQuery {
                 STEP_KEY => id = Some(value),
                 schema::name::THEME => parser.parse_key(&schema::THEME, &value),
                 schema::name::PRESENT => parser.parse_key(&schema::PRESENT, &value),
-                _ => parser.notices.push(LessonQuery::keys().unknown_key(&name)),
+                _ => parser.notices.push(LessonQuery::keys().unknown_key(&name, &value)),
             }
         }
         let mut messages: Vec<String> = parser.notices.iter().map(ToString::to_string).collect();

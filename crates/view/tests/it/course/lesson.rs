@@ -132,6 +132,7 @@ fn url_names_step_and_unknown_step_is_reported() {
 fn url_drops_foreign_keys_and_reports_typos_and_invalid_values() {
     let parse = |query| LessonQuery::parse(&LessonQuery::keys().drop_foreign(query));
     assert_eq!(parse("?fbclid=1&step=crash&t=x"), LessonQuery::parse("step=crash"));
+    assert_eq!(LessonQuery::keys().drop_foreign("stop=1&setp=crash"), "setp=crash");
     assert_eq!(parse("setp=crash").1, ["Unknown key: setp. Did you mean step? Ignoring setp."]);
     assert!(parse("present=maybe").1[0].starts_with("Invalid value for present: maybe."));
 }

@@ -36,6 +36,42 @@ fn comma_is_decimal_separator_unless_ambiguous() {
     assert_eq!(parse("12,000"), Err("“12,000” is ambiguous. Enter 12 or 12000.".into()));
 }
 
+#[test]
+fn field_accepts_local_spellings_that_a_url_does_not() {
+    let parse = |text| WORK.kind.parse_user_input(text).map(|value| WORK.kind.print(value));
+    for (typed, seconds) in [
+        ("2,5 s", "2.5"),
+        ("2,50s", "2.5"),
+        ("1 min 2,5 s", "62.5"),
+        ("１２", "12"),
+        ("２．５ｓ", "2.5"),
+        ("2。5", "2.5"),
+        ("2，5", "2.5"),
+        ("2、5", "2.5"),
+        ("\u{662}\u{66b}\u{665}", "2.5"),
+        ("१२", "12"),
+    ] {
+        assert_eq!(parse(typed), Ok(seconds.into()), "{typed}");
+        assert_eq!(WORK.kind.parse(typed), None, "{typed}");
+    }
+}
+
+#[test]
+fn comma_before_three_digits_is_refused_in_any_spelling() {
+    let error = |text| WORK.kind.parse_user_input(text).expect_err(text);
+    assert_eq!(error("1,500 ms"), "“1,500 ms” is ambiguous. Enter 1.5 ms or 1500 ms.");
+    assert_eq!(error("１０，０００"), "“１０，０００” is ambiguous. Enter 10 or 10000.");
+    assert!(error("1,000,000").contains("is not valid"));
+    assert!(error("1,000.5").contains("is not valid"));
+}
+
+#[test]
+fn comma_in_a_list_separates_its_values() {
+    let kind = &locksim_params::schema::STARTS.kind;
+    let parse = |text| kind.parse_user_input(text).map(|value| kind.print(value));
+    assert_eq!(["1,300", "１，３００"].map(parse), [Ok("1,300".into()), Ok("1,300".into())]);
+}
+
 /// Returns a run whose service and workload allow `key` to have `value`.
 fn run_with(key: &Key, value: Value) -> Resolved {
     let bases = ServiceKind::ALL.iter().flat_map(|&service| {
