@@ -62,6 +62,11 @@ pub fn set_query_string(query: &str, push: bool) {
     }
 }
 
+/// Reloads the page at its current URL.
+pub fn reload() {
+    let _ = window().location().reload();
+}
+
 /// Returns the index of the current history entry, which is the number of edits that can be undone.
 pub fn history_index() -> u32 {
     let state = window().history().and_then(|history| history.state());

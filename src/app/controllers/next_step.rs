@@ -144,7 +144,9 @@ impl NextStep {
         action.label().or_else(|| {
             Some(match follow_ups.recent() {
                 Some(recent) => self.suggestion(&recent.reply, action)?.button.clone(),
-                None if follow_ups.has_failed() => ButtonLabel::new("What next?", "click to retry"),
+                None if follow_ups.has_failed() => {
+                    ButtonLabel::new("What next?", "click to retry, or reload the page")
+                }
                 None => ButtonLabel::new("What next?", "computing …"),
             })
         })

@@ -2,6 +2,7 @@
 
 use std::pin::Pin;
 
+use leptos::either::Either;
 use leptos::html::Div;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
@@ -80,9 +81,23 @@ impl Chunk {
 }
 
 /// The error message that is shown when a chunk fails to load. Clicking it retries the request.
+///
+/// A new deployment removes the chunks of this one, so only a reload helps then. The URL keeps the run.
 #[component]
 fn LoadFailed() -> impl IntoView {
-    view! { <p role="alert">"This section failed to load. " <button class="txt">"Try again"</button></p> }
+    // A figure cannot reload its host's page, whose script names the chunks.
+    let reload = if browser::page_name() == "figure" {
+        Either::Left("reload the page")
+    } else {
+        Either::Right(
+            view! { <button class="txt" on:click=|_| browser::reload()>"reload the page"</button> },
+        )
+    };
+    view! {
+        <p role="alert">
+            "This section failed to load. " <button class="txt">"Try again"</button> ", or " {reload} " in case the site has been updated."
+        </p>
+    }
 }
 
 /// Fetches a chunk and mounts it in `container`, unless it is loaded or loading.

@@ -2,7 +2,7 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { test as base, expect } from "@playwright/test";
 import { DIST, Host } from "../release";
-import { caption, collectErrors, open } from "../simulator";
+import { caption, collectErrors, diagram, open } from "../simulator";
 
 const test = base.extend<{ host: Host; baseURL: string }>({
   host: async ({}, use) => {
@@ -67,6 +67,19 @@ test("the next visit loads a new release with its own WebAssembly", async ({ pag
   const wasmUrls = fetched.filter((url) => url.endsWith("lock-simulator_bg.wasm"));
   expect(wasmUrls.length).toBeGreaterThan(0);
   for (const url of wasmUrls) expect(url).toContain("/app-0123456789abcdef/");
+});
+
+test("a tab that outlives its release offers a reload, which keeps the run", async ({ page, host }) => {
+  await open(page);
+  await page.getByRole("switch").click();
+  host.publish(await host.createRelease("The second release"));
+  await page.getByRole("button", { name: "Share" }).click();
+  await page.getByRole("dialog").getByRole("button", { name: "reload the page" }).click();
+  await expect(page).toHaveTitle("The second release");
+  await expect(diagram(page)).toBeVisible();
+  await expect(caption(page)).toHaveText("B’s write is safe.");
+  await page.getByRole("button", { name: "Share" }).click();
+  await expect(page.getByLabel("Link to this run")).toHaveValue(/\?storage=fencing$/);
 });
 
 test("the page works if the browser blocks all storage", async ({ page }) => {
