@@ -1,5 +1,6 @@
 // Starts the app and replays the input that the static HTML received during loading.
 import "./translation.js";
+import { HAS_WEBASSEMBLY, NO_WEBASSEMBLY_TEXT } from "./webassembly.js";
 
 const root = document.documentElement;
 const container = document.getElementById("simulator");
@@ -41,6 +42,12 @@ export function showFailure(error, html) {
   delete root.dataset.queued;
   container.innerHTML = html;
   container.querySelector(".run")?.toggleAttribute("inert", true);
+  const notice = /** @type {HTMLElement} */ (document.querySelector(".failure"));
+  if (!HAS_WEBASSEMBLY && notice.hidden) {
+    notice.querySelector("b").after(` ${NO_WEBASSEMBLY_TEXT}`);
+    notice.querySelector("a, button").remove();
+  }
+  notice.hidden = false;
   root.dataset.failed = "";
 }
 

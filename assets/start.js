@@ -13,6 +13,16 @@ if (theme === "light" || theme === "dark") document.documentElement.dataset.them
 // Redirect legacy embed URLs to the figure page.
 if (isRunPage && ["on", "1", "true"].includes(query.get("embed"))) location.replace(`v1/${location.search}`);
 
+// Paper cannot be unfolded. A section that computes its content on demand would not be ready in time.
+addEventListener("beforeprint", () => {
+  const folded = [...document.querySelectorAll("details:not([open], .on-demand)")];
+  const setOpen = (isOpen) => {
+    for (const section of folded) section.toggleAttribute("open", isOpen);
+  };
+  setOpen(true);
+  addEventListener("afterprint", () => setOpen(false), { once: true });
+});
+
 async function load() {
   const code = fetch(resolveUrl(wasm));
   const app = await import(resolveUrl(script));

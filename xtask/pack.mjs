@@ -94,7 +94,8 @@ async function bundle(entry, options) {
 const withFetch = (entry, fetch) =>
   bundle(entry, { inject: [source(fetch)], define: { "import.meta.url": '"pack:/"' } });
 
-const style = (file) => transformSync(text(join(site, basename(file))), { loader: "css", minify: true, target: OLDEST_BROWSERS }).code;
+const style = (file) =>
+  transformSync(text(join(site, basename(file))), { loader: "css", minify: true, target: OLDEST_BROWSERS }).code;
 const named = (file) => [basename(file), readFileSync(file)];
 const appPacks = pack([
   // Figures never open the checker or the lesson, so their chunks are excluded.

@@ -3,9 +3,8 @@ const site = new URL(".", location.href).href;
 for (const code of document.querySelectorAll("pre code"))
   code.textContent = code.textContent.replaceAll("https://your.host/locks/", () => site);
 
-// A link to a part of the guide unfolds it, and printing unfolds them all.
-const unfold = (selector) => {
-  for (const heading of document.querySelectorAll(selector)) heading.closest("details").open = true;
-};
-for (const type of ["load", "hashchange"]) addEventListener(type, () => unfold(".part :target"));
-addEventListener("beforeprint", () => unfold(".part h2"));
+// A link to a part of the guide unfolds it.
+for (const type of ["load", "hashchange"])
+  addEventListener(type, () =>
+    document.querySelector(".part :target")?.closest("details").toggleAttribute("open", true),
+  );

@@ -3,6 +3,7 @@
 import { FIGURE } from "build:figure";
 import ALIASES from "../generated/aliases.json";
 import SWITCHES from "../generated/switches.json";
+import { HAS_WEBASSEMBLY, NO_WEBASSEMBLY_TEXT } from "../webassembly.js";
 import STYLE from "./element.css";
 import { APP_PACKS } from "./pack-name.mjs";
 import { detectTheme, watchTheme } from "./theme.js";
@@ -156,6 +157,7 @@ class LockSimulator extends Base {
   #fail() {
     // This text is hidden once the figure is visible, because the figure then shows its own error.
     this.#status.textContent = "The simulator could not be loaded here.";
+    if (!HAS_WEBASSEMBLY) this.#status.append(` ${NO_WEBASSEMBLY_TEXT}`);
     this.#emit("lock-simulator:failure", {});
   }
 

@@ -4,6 +4,7 @@ import { downloadApp } from "../package/fetch.js";
 import { load as loadApp } from "../package/program.js";
 import { defaultTitle } from "../package/title.js";
 import { firstInteraction, showFailure, showPreview, showWaiting, start } from "../replay.js";
+import { HAS_WEBASSEMBLY } from "../webassembly.js";
 import { loadPrerendered } from "./prerendered.js";
 
 /** How long a prerendered figure is in view before the app loads, so that scrolling past it loads nothing. */
@@ -94,6 +95,7 @@ function updatePreview() {
 
 async function load() {
   try {
+    if (!HAS_WEBASSEMBLY) throw new Error("WebAssembly is not available.");
     const mount = await loadApp((paint) => {
       preview = paint;
       updatePreview();
@@ -141,7 +143,9 @@ async function show(query) {
     container.replaceChildren(figure);
     if (figure.dataset.rootDisclosure) root.dataset.disclosure = figure.dataset.rootDisclosure;
     container.classList.remove("waiting", "previewed");
-    if (!(/** @type {any} */ (navigator).connection?.saveData)) inViewLoader.observe(container);
+    // Without WebAssembly, loading fails before any download, and says why the controls do nothing.
+    if (!HAS_WEBASSEMBLY) ensureLoaded();
+    else if (!(/** @type {any} */ (navigator).connection?.saveData)) inViewLoader.observe(container);
   } else {
     container.replaceChildren(document.querySelector("template").content.cloneNode(true));
     showWaiting();
@@ -201,7 +205,7 @@ if (isInElement) {
   // The element's frame inherits the host page's content security policy. If the policy blocks
   // WebAssembly, the next line throws; if it blocks inline styles, there are no style sheets. In both
   // cases no "hello" is sent, and the element falls back to loading the figure from the site.
-  new WebAssembly.Module(Uint8Array.of(0, 97, 115, 109, 1, 0, 0, 0));
+  if (HAS_WEBASSEMBLY) new WebAssembly.Module(Uint8Array.of(0, 97, 115, 109, 1, 0, 0, 0));
   if (document.styleSheets.length) notify("hello");
 } else {
   const query = new URLSearchParams(savedRun?.getAttribute("content") ?? location.search);

@@ -12,6 +12,7 @@ mod conda;
 mod conformance;
 mod download;
 mod install;
+mod link_preview;
 mod lint;
 mod output;
 mod packages;

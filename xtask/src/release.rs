@@ -11,7 +11,7 @@ use sha2::{Digest as _, Sha256};
 use xshell::{Shell, cmd};
 
 use crate::step::step;
-use crate::{site_url, tools};
+use crate::{link_preview, site_url, tools};
 
 /// The files in `dist/` that the page loads.
 const APP_FILES: [&str; 9] = [
@@ -49,7 +49,9 @@ pub fn finalize(sh: &Shell, url: Option<&str>) -> Result<()> {
             sh.write_file(&file, minify.quiet().read()?)?;
         }
         // These are now part of other files.
-        for name in ["replay.js", "translation.js", "figure.css", "figure-tools.css"] {
+        for name in
+            ["replay.js", "translation.js", "webassembly.js", "figure.css", "figure-tools.css"]
+        {
             sh.remove_path(Path::new("dist").join(name))?;
         }
         let folder = move_to_hashed_dir(sh)?;
@@ -63,6 +65,7 @@ pub fn finalize(sh: &Shell, url: Option<&str>) -> Result<()> {
             }
         }
         allow_figures(sh, "dist/embedding.html")?;
+        link_preview::write_tags(sh, url)?;
         url.map_or(Ok(()), |url| site_url::write_site_url(sh, url))
     })
 }

@@ -1,4 +1,4 @@
-//! Writes the site’s absolute URL into the metadata that other sites read, such as link previews.
+//! Writes the site’s absolute URL into the files that cannot use a relative one.
 
 use std::env;
 
@@ -38,8 +38,6 @@ fn normalize(text: &str) -> Result<String> {
 
 /// Writes the site’s URL into the files in `dist/` that need it.
 pub fn write_site_url(sh: &Shell, url: &str) -> Result<()> {
-    let page = "dist/index.html";
-    sh.write_file(page, with_url_tags(&sh.read_file(page)?, url)?)?;
     let not_found_page = "dist/404.html";
     // The content security policy would block a `<base>` under any other origin.
     let html = sh.read_file(not_found_page)?.replace("<a href=\"./", "<a href=\"");
@@ -52,16 +50,9 @@ fn oembed(url: &str) -> String {
     include_str!("../templates/oembed.json").replace("{url}", url)
 }
 
-/// Inserts the tags that need the site’s URL before the page’s first `<link>` tag.
-fn with_url_tags(html: &str, url: &str) -> Result<String> {
-    let index = html.find("<link ").context("the page has no <link> tag")?;
-    let tags = include_str!("../templates/url-tags.html").replace("{url}", url);
-    Ok(format!("{}{tags}{}", &html[..index], &html[index..]))
-}
-
 #[cfg(test)]
 mod tests {
-    use super::{normalize, oembed, with_url_tags};
+    use super::{normalize, oembed};
 
     #[test]
     fn normalize_adds_trailing_slash() {
@@ -90,25 +81,6 @@ mod tests {
                 error.starts_with(&format!("invalid SITE_ADDRESS: {text:?}. Expected")),
                 "{error}"
             );
-        }
-    }
-
-    #[test]
-    fn url_tags_precede_existing_links() {
-        let html = "<meta charset=utf-8><link href=icon.svg rel=icon><link href=a.css>";
-        let page = with_url_tags(html, "https://a.b/c/").expect("the page has a link tag");
-        assert!(
-            page.starts_with(
-                "<meta charset=utf-8><link rel=\"canonical\" href=\"https://a.b/c/\">"
-            )
-        );
-        assert!(page.ends_with("<link href=icon.svg rel=icon><link href=a.css>"));
-        for part in [
-            "property=\"og:image\" content=\"https://a.b/c/social.png\"",
-            "href=\"https://a.b/c/oembed.json\"",
-            "name=\"twitter:card\" content=\"summary_large_image\"",
-        ] {
-            assert!(page.contains(part), "{part}");
         }
     }
 

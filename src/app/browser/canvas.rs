@@ -7,8 +7,19 @@ use wasm_bindgen::JsCast as _;
 
 use super::{dark_scheme_query, is_dark, listen};
 
-/// Returns a signal with the page's current theme, light or dark.
+/// Returns a signal that is true while the page is being printed.
+pub fn use_is_printing() -> Signal<bool> {
+    let is_printing = RwSignal::new(false);
+    Effect::new(move || {
+        listen(&window(), "beforeprint", move |_| is_printing.set(true));
+        listen(&window(), "afterprint", move |_| is_printing.set(false));
+    });
+    is_printing.into()
+}
+
+/// Returns a signal with the page's current theme. A printed page is always light.
 pub fn use_theme() -> Signal<Theme> {
+    let is_printing = use_is_printing();
     let dark = RwSignal::new(is_dark());
     // This also notifies if only the background of the host page has changed.
     let update = move || dark.set(is_dark());
@@ -20,7 +31,9 @@ pub fn use_theme() -> Signal<Theme> {
             listen(&media, "change", move |_| update());
         }
     });
-    Signal::derive(move || if dark.get() { Theme::Dark } else { Theme::Light })
+    Signal::derive(
+        move || if dark.get() && !is_printing.get() { Theme::Dark } else { Theme::Light },
+    )
 }
 
 /// Paints the theme's background and the shapes on a canvas. The size is in CSS pixels, and `ratio`

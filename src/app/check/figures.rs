@@ -100,7 +100,7 @@ pub fn Plots(query: CheckQuery) -> impl IntoView {
         view! { <ResponsiveCanvas label=format!("{}, which increases with the lease duration.", plot_labels(key).title) draw /> }
     };
     view! {
-        <details on:toggle:target=move |event| is_open.set(event.target().open())>
+        <details class="on-demand" on:toggle:target=move |event| is_open.set(event.target().open())>
             <summary>"Plot other lease durations"</summary>
             <Show when=move || replies.latest().is_some() fallback=move || view! { <p>{move || replies.status(PENDING_TEXT)}</p> }>
                 <div class="figures">{[RequirementKey::Pause, RequirementKey::FailoverTime].map(figure)}</div>

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "@playwright/test";
 
@@ -7,24 +7,38 @@ const file = (name: string) => fileURLToPath(new URL(`../../../dist/${name}`, im
 // The URL that the site was built for, if any. A workflow passes a missing value as an empty one.
 const SITE_URL = (process.env.SITE_ADDRESS || undefined)?.replace(/\/*$/, "/");
 
-test("the page has link preview tags, which include the site's URL only if it is known", async ({ page }) => {
-  await page.goto("./");
-  const meta = (name: string) => page.locator(`head meta[property="${name}"]`);
-  await expect(meta("og:title")).toHaveAttribute("content", "Distributed lock simulator");
-  await expect(meta("og:type")).toHaveAttribute("content", "website");
-  const description = await page.locator("head meta[name=description]").getAttribute("content");
-  await expect(meta("og:description")).toHaveAttribute("content", description!);
+test("each page has link preview tags, which include its address only if the site's is known", async ({ page }) => {
+  const pages = readdirSync(file("")).filter((name) => /^(?!404|lock-exercises).*\.html$/.test(name));
+  expect(pages).toContain("learn.html");
+  const descriptions = new Set();
+  for (const name of [...pages, "v1/index.html"]) {
+    const address = name.replace("index.html", "");
+    await page.goto(`./${address}`);
+    const meta = (property: string) => page.locator(`head meta[property="${property}"]`);
+    await expect(meta("og:title")).toHaveAttribute("content", await page.title());
+    await expect(meta("og:type")).toHaveAttribute("content", "website");
+    const description = await page.locator("head meta[name=description]").getAttribute("content");
+    await expect(meta("og:description")).toHaveAttribute("content", description!);
+    descriptions.add(description);
 
-  const urlTags = page.locator(
-    "head :is([rel=canonical], [rel=alternate], [property='og:url'], [property^='og:image'])",
-  );
+    if (SITE_URL) {
+      await expect(page.locator("head [rel=canonical]")).toHaveAttribute("href", SITE_URL + address);
+      await expect(meta("og:url")).toHaveAttribute("content", SITE_URL + address);
+      await expect(meta("og:image")).toHaveAttribute("content", `${SITE_URL}social.png`);
+    } else {
+      await expect(
+        page.locator("head :is([rel=canonical], [rel=alternate], [property='og:url'], [property^='og:image'])"),
+      ).toHaveCount(0);
+    }
+  }
+  expect(descriptions.size).toBe(pages.length + 1);
+});
+
+test("oEmbed and the 404 page have the site's URL only if it is known", () => {
   if (SITE_URL) {
-    await expect(page.locator("head [rel=canonical]")).toHaveAttribute("href", SITE_URL);
-    await expect(meta("og:image")).toHaveAttribute("content", `${SITE_URL}social.png`);
     expect(JSON.parse(readFileSync(file("oembed.json"), "utf8")).html).toContain(`src="${SITE_URL}v1/"`);
     expect(readFileSync(file("404.html"), "utf8")).toContain(`<a href="${SITE_URL}">`);
   } else {
-    await expect(urlTags).toHaveCount(0);
     expect(existsSync(file("oembed.json"))).toBe(false);
     expect(readFileSync(file("404.html"), "utf8")).toContain('<a href="./">');
     const head = readFileSync(file("index.html"), "utf8").split("<body")[0];

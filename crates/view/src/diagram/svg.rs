@@ -23,7 +23,13 @@ pub fn svg(diagram: &Diagram, label: &str) -> String {
         )
     };
     let hit_areas: String = diagram.handle_positions.iter().map(hit_area).collect();
-    format!("<svg {}>{}{hit_areas}</svg>", attributes(diagram, label), elements(&diagram.shapes))
+    // The page may have been darkened without a change of theme.
+    let background = fill_attributes(ColorRole::Background, 0);
+    format!(
+        "<svg {}><rect width=\"100%\" height=\"100%\" {background}/>{}{hit_areas}</svg>",
+        attributes(diagram, label),
+        elements(&diagram.shapes)
+    )
 }
 
 /// Renders a diagram as a standalone SVG file that follows the page's light or dark theme.

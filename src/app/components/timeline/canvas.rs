@@ -1,10 +1,10 @@
 //! The canvas that displays the timeline.
 
 use leptos::prelude::*;
-use locksim_view::diagram::{Diagram, Placement, Theme};
+use locksim_view::diagram::{Diagram, Placement};
 
 use crate::app::browser;
-use crate::app::browser::canvas::{paint, use_theme};
+use crate::app::browser::canvas::{paint, use_is_printing, use_theme};
 use crate::app::context::{use_mode, use_quiz, use_run, use_timeline, use_url};
 use crate::app::state::quiz::QuizState;
 use crate::app::state::run::RunState;
@@ -23,42 +23,31 @@ pub fn Canvas(
     let (quiz, timeline, mode) = (use_quiz(), use_timeline(), use_mode());
     let canvas = NodeRef::<leptos::html::Canvas>::new();
     let theme = use_theme();
-    // A printed page shows the whole run in the light theme, without drag handles.
-    let is_printing = RwSignal::new(false);
-    Effect::new(move || {
-        for (event, is_print) in [("beforeprint", true), ("afterprint", false)] {
-            let listener = window_event_listener_untyped(event, move |_| is_printing.set(is_print));
-            on_cleanup(move || listener.remove());
-        }
-    });
+    // A printed page shows the whole run, without drag handles.
+    let is_printing = use_is_printing();
     Effect::new(move || {
         let Some(canvas) = canvas.get() else {
             return;
         };
-        let paint = |diagram: &Diagram, theme| {
+        let paint = |diagram: &Diagram| {
             paint(
                 &canvas,
                 (diagram.width, diagram.height),
                 &diagram.shapes,
-                theme,
+                theme.get(),
                 window().device_pixel_ratio() * zoom.get(),
             );
         };
-        match is_printing.get() {
-            true if mode.get().is_asking() || mode.get().is_live() => {
-                paint(&timeline.frame().diagram, Theme::Light)
-            }
-            true => {
-                let width =
-                    if url.place() == Placement::Sidebar { timeline.width() } else { PRINT_WIDTH };
-                let scene = run.scene();
-                let diagram = match timeline.frame().diagram.markers.is_empty() {
-                    true => scene.static_diagram(width),
-                    false => scene.marked_diagram(&[], width),
-                };
-                paint(&diagram, Theme::Light);
-            }
-            false => paint(&timeline.frame().diagram, theme.get()),
+        if !is_printing.get() || mode.get().is_asking() || mode.get().is_live() {
+            return paint(&timeline.frame().diagram);
+        }
+
+        let width = if url.place() == Placement::Sidebar { timeline.width() } else { PRINT_WIDTH };
+        let scene = run.scene();
+        if timeline.frame().diagram.markers.is_empty() {
+            paint(&scene.static_diagram(width));
+        } else {
+            paint(&scene.marked_diagram(&[], width));
         }
     });
     // The description narrates the whole run, which should not delay the first page's controls.
