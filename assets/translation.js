@@ -30,12 +30,12 @@ const { insertBefore, removeChild } = Node.prototype;
 /** Undoes what a translator has done to the children of `parent`. */
 function restore(parent) {
   const children = ownChildren.get(parent);
-  const present = [];
-  for (const node of [...parent.childNodes]) {
-    if (ownParent.get(node) === parent) present.push(node);
-    // A node without text is no translation, but may be the style sheet or the icon of an extension.
-    else if (node.textContent) removeChild.call(parent, node);
-  }
+  const nodes = [...parent.childNodes];
+  const isOwn = (node) => ownParent.get(node) === parent;
+  const present = nodes.filter(isOwn);
+  // A node without text is no translation. An extension may have added it, such as a password manager's icon.
+  const translations = nodes.filter((node) => !isOwn(node) && node.textContent);
+  for (const node of translations) removeChild.call(parent, node);
 
   for (let index = children.length - 1; index >= 0; index--) {
     const node = children[index];
@@ -45,7 +45,9 @@ function restore(parent) {
     if (canStay) present.length = position;
     else insertBefore.call(parent, node, children[index + 1] ?? null);
 
-    if (node instanceof Text && node.data !== ownText.get(node)) node.data = ownText.get(node);
+    // Writing even the same text tells a translator that it has to translate the node again.
+    if (node instanceof Text && (translations.length > 0 || node.data !== ownText.get(node)))
+      node.data = ownText.get(node);
   }
 }
 

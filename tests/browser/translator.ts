@@ -21,6 +21,8 @@ function imitate(translator: Translator, start: string) {
     return element;
   };
   const marked = (text: Text) => `⟦${text.data}⟧`;
+  // A bilingual translator returns to a node only after it has changed.
+  const finished = new WeakSet<Node>();
   const translate: Record<Translator, (text: Text) => void> = {
     fonts(text) {
       const parent = text.parentNode!;
@@ -29,7 +31,8 @@ function imitate(translator: Translator, start: string) {
     },
     text: (text) => text.replaceWith(marked(text)),
     bilingual(text) {
-      if (text.nextSibling?.nodeName !== "FONT") text.after(font(marked(text)));
+      if (!finished.has(text) && text.nextSibling?.nodeName !== "FONT") text.after(font(marked(text)));
+      finished.add(text);
     },
     merging(text) {
       for (let next = text.nextSibling; next instanceof CharacterData; next = text.nextSibling) {
@@ -39,7 +42,8 @@ function imitate(translator: Translator, start: string) {
       text.data = marked(text);
     },
   };
-  const translatePage = () => {
+  const translatePage = (changes: MutationRecord[] = []) => {
+    for (const { target } of changes) finished.delete(target);
     const walker = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
     const texts: Text[] = [];
     while (walker.nextNode()) texts.push(walker.currentNode as Text);

@@ -176,6 +176,13 @@ test("a field keeps its focus if the translator has changed the order of its sen
   await expect(field).toHaveValue("3.0m");
 });
 
+test("a text keeps its bilingual translation when its neighbor changes", async ({ page }) => {
+  await installTranslator(page, "bilingual");
+  await open(page);
+  await page.getByRole("switch").click();
+  await expect(page.locator(".printed")).toHaveText(/^This run: ⟦This run: ⟧.*storage=fencing⟧$/);
+});
+
 test("a press counts although the button's text changes while the button is held", async ({ page }) => {
   await installTranslator(page, "fonts");
   await open(page);
