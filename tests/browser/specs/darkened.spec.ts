@@ -180,10 +180,11 @@ for (const [name, darken] of Object.entries(DARKENERS)) {
   });
 }
 
-test("with auto dark mode on a dark system, the cards of a light page are legible", async ({ page }) => {
-  await page.emulateMedia({ colorScheme: "dark" });
-  await open(page, "theme=light");
-  await DARKENERS["auto dark mode"](page);
-  await page.getByRole("button", { name: "Show the state" }).click();
-  await expectLegible(page, page.locator(".cards"));
-});
+for (const colorScheme of ["light", "dark"] as const)
+  test(`with auto dark mode on a ${colorScheme} system, the cards of a light page are legible`, async ({ page }) => {
+    await page.emulateMedia({ colorScheme });
+    await open(page, "theme=light");
+    await DARKENERS["auto dark mode"](page);
+    await page.getByRole("button", { name: "Show the state" }).click();
+    await expectLegible(page, page.locator(".cards"));
+  });
