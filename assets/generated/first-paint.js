@@ -4,7 +4,8 @@
 {
   const query = new URLSearchParams(location.search);
   // Other sites use `t` for a timestamp or a tracking code, which the app drops.
-  const isTime = (text) => /^[\d. dhimns]+$/.test(text) && Number.parseFloat(text) <= 3600000;
+  const isTime = (text) =>
+    /^[\d.]+$/.test(text) ? Number(text) <= 3600000 : /^([\d.]+\s*(ms|min|[smhd])\s*)+$/.test(text);
   if (!query.getAll("t").some(isTime)) query.delete("t");
   const keys = {"lesson":["step","present"],"simulator":["exercise","library","service","workload","scenario","storage","fence-reads","lease","pause","pause-at","outage-mode","renew","check","abort","retry-work","work","every","schedule","hold","interval","deadline","renew-threshold","manager","unlock","shutdown","clients","latency","jitter","seed","faults","client-a","starts","tick","max-session","lock-delay","db-time","pool","keepalive","worst-backoff","nodes","retry","tries","max-wait","once","token","release","extend","recheck","lag","clock","slew","sequencer","restart","t","embed","controls","explanation","state","quiz","ask","map","client-view","present","impossible","fencing","compare","mark","down","obey","again","job","maxsession","lockdelay","dbtime","unlucky","veil"]};
   if (keys[document.documentElement.dataset.page].some((key) => query.has(key)))

@@ -44,7 +44,7 @@ mod scenario;
 pub mod schema;
 pub mod search;
 mod start_times;
-mod typed_number;
+pub mod typed_number;
 mod validation;
 mod witness;
 

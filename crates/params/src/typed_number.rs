@@ -30,7 +30,7 @@ fn ascii_equivalent(character: char) -> char {
 /// # Errors
 ///
 /// Returns a message if a comma could also be a thousands separator, as in `12,000`.
-pub(crate) fn normalize(text: &str) -> Result<String, String> {
+pub fn normalize(text: &str) -> Result<String, String> {
     let ascii = to_ascii(text);
     let Some((before, after)) = ascii.split_once(',') else {
         return Ok(ascii);

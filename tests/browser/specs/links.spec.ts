@@ -3,7 +3,7 @@
 import { expect, type Page, test } from "@playwright/test";
 import { blockRequests, caption, diagram, open, WINDOWS } from "../simulator";
 
-const FOREIGN = "utm_source=a&utm_medium=b&fbclid=1&ref=a&zq7=lease&wombat&feed=rss&t=1700000000&t=7Zq-x";
+const FOREIGN = "utm_source=a&utm_medium=b&fbclid=1&ref=a&zq7=lease&wombat&feed=rss&t=1700000000&t=7Zq-x&t=1.2.3&t=2n";
 const notices = (page: Page) => page.locator(".notice:visible");
 
 test.use({ viewport: WINDOWS.phone });

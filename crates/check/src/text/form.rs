@@ -2,7 +2,7 @@
 
 use locksim_model::{ServiceKind, StorageCheckKind, WorkloadKind};
 use locksim_params::library::{LibraryId, LibrarySpec, NoteTopic, Unit};
-use locksim_params::{Key, Keyword, Params, Value, ValueKind, schema};
+use locksim_params::{Key, Keyword, Params, Value, ValueKind, schema, typed_number};
 use locksim_view::Resource;
 use locksim_view::text::limits::format_exact_nowrap;
 use locksim_view::text::settings::choice_label;
@@ -375,7 +375,7 @@ impl FormField {
     /// Returns a message that quotes the invalid text and lists the allowed values.
     pub fn apply_input(self, text: &str, query: &CheckQuery) -> Result<CheckQuery, String> {
         let with_key = |key: &Key| {
-            let value = key.kind.parse_user_input(text).map_err(|_| {
+            let value = key.kind.parse(&typed_number::normalize(text)?).ok_or_else(|| {
                 format!("Invalid value: “{text}”. Expected {}.", key.kind.describe_allowed())
             })?;
             let next = query.with_value(key, value);

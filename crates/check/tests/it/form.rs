@@ -53,7 +53,16 @@ fn library_field_accepts_local_spellings_of_numbers() {
     for (typed, ascii) in [("２０", "20"), ("20,0 s", "20"), ("0。5m", "30")] {
         assert_eq!(enter(typed), Ok(enter(ascii).expect("a valid lease")), "{typed}");
     }
-    assert!(enter("20,000").is_err_and(|error| error.contains("is ambiguous")));
+}
+
+#[test]
+fn each_kind_of_field_says_that_a_comma_is_ambiguous() {
+    let query = CheckQuery::parse("library=shedlock&every=60").0;
+    for key in ["lease", "every", "work"] {
+        let field = CheckForm::of(&query).find(key).expect(key);
+        let error = field.apply_input("1,500", &query).expect_err(key);
+        assert!(error.contains("“1,500” is ambiguous. Enter 1.5 or 1500."), "{error}");
+    }
 }
 
 #[test]
