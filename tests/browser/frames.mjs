@@ -23,7 +23,9 @@ function round(page, isDragging) {
       const { left, top, width, height } = handle.getBoundingClientRect();
       const send = (type, offset) => {
         const position = { clientX: left + width / 2 + offset, clientY: top + height / 2 };
-        handle.dispatchEvent(new PointerEvent(type, { bubbles: true, cancelable: true, buttons: 1, ...position }));
+        // The page ignores a pointer that is not the primary one.
+        const pointer = { isPrimary: true, pointerType: "mouse", buttons: 1 };
+        handle.dispatchEvent(new PointerEvent(type, { bubbles: true, cancelable: true, ...pointer, ...position }));
       };
       // The events are synthetic, so there is no pointer to capture.
       handle.setPointerCapture = () => {};
