@@ -39,8 +39,11 @@ fn run_text(run: &Resolved) -> String {
 fn limits_text(run: &Resolved) -> String {
     let limits = Limits::of(run.setup());
     let rows = limit_rows(&limits, run.setup()).map(|row| row.answer);
-    let conditions = [LimitKind::Pause, LimitKind::Outage, LimitKind::Failover]
-        .map(|kind| Assumption::of_limit(run, kind, limits.failover.duration));
+    let conditions = [
+        Assumption::of_limit(run, LimitKind::Pause, limits.pause.duration),
+        Assumption::of_limit(run, LimitKind::Outage, limits.worst_outage().limit.duration),
+        Assumption::of_limit(run, LimitKind::Failover, limits.failover.duration),
+    ];
     let conditions = conditions.concat().into_iter().map(describe_assumption);
     rows.into_iter().chain(conditions).chain(caveats(run.setup()).map(String::from)).collect()
 }

@@ -11,6 +11,10 @@
 //! has only one. Client A may behave differently from the other clients, which are assumed to
 //! behave like client B.
 //!
+//! A tolerance is not a proof. It ends just below the shortest failure that a search has found, and
+//! that search starts the fault only at [chosen times](ToleranceSearch). If it misses a worse time,
+//! the tolerance is too high.
+//!
 //! A limit is unknown if one of its runs reaches the step limit.
 
 mod failover;
@@ -41,8 +45,8 @@ use crate::time::Duration;
 pub struct Limits {
     /// The lease that the service grants. It is [`Duration::FOREVER`] if the lock never expires.
     pub lease: Duration,
-    /// The pause tolerance: the longest process pause during which a holder always keeps the lock,
-    /// in whole milliseconds.
+    /// The pause tolerance: the longest process pause during which the holder kept the lock at every
+    /// start time that was tried, in whole milliseconds.
     pub pause: Limit,
     /// The outage tolerance for each outage mode that applies to the service, in whole
     /// milliseconds.
@@ -59,7 +63,8 @@ pub struct Limits {
 pub struct OutageLimit {
     /// The effect of the outage on requests and locks.
     pub mode: OutageMode,
-    /// The longest outage in this mode during which a holder always keeps the lock.
+    /// The longest outage in this mode during which the holder kept the lock at every start time that
+    /// was tried.
     pub limit: Limit,
 }
 
@@ -117,7 +122,7 @@ impl Limits {
             .limit
     }
 
-    /// Returns whether a holder always keeps the lock during a process pause of this duration.
+    /// Returns whether a process pause of this duration is within the pause tolerance.
     pub fn tolerates_pause(&self, pause: Duration) -> bool {
         self.pause.duration.covers(pause)
     }

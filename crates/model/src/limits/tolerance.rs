@@ -1,9 +1,4 @@
-//! The longest pause and the longest outage during which a holder always keeps the lock.
-//!
-//! A fault is worst if it begins just before the holder would have acted, so it is injected before
-//! each of the holder's steps. An outage that closes the connection is noticed without such a step,
-//! so outages are also injected as soon as the work begins, when most of it is left, and so that
-//! the library's retry window ends as a renewal is refused.
+//! The longest pause and the longest outage during which no run that is tried loses the lock.
 
 mod monitor;
 mod runs;
@@ -31,8 +26,8 @@ use crate::world::{FastForward, StopReason, World};
 /// that renews very often, and never in an exact cycle, has more steps than this.
 const MAX_INJECTION_POINTS: u64 = 100;
 
-/// Returns the longest process pause during which a holder always keeps the lock, in whole
-/// milliseconds.
+/// Returns the longest process pause during which the holder keeps the lock at every start time that
+/// [`ToleranceSearch`] tries, in whole milliseconds.
 ///
 /// The result depends on the duration of the work, so set that first with [`Setup::with_work`].
 /// Work that ends before the first renewal tolerates about the lease minus the work, while longer
@@ -41,8 +36,8 @@ pub fn pause_tolerance(lock: &Setup) -> Limit {
     ToleranceSearch::new(lock, Disruption::Pause).limit()
 }
 
-/// Returns the longest outage in `mode` during which a holder always keeps the lock, in whole
-/// milliseconds.
+/// Returns the longest outage in `mode` during which the holder keeps the lock at every start time that
+/// [`ToleranceSearch`] tries, in whole milliseconds.
 pub fn outage_tolerance(setup: &Setup, mode: OutageMode) -> Limit {
     let lock = &baseline(setup);
     if mode == OutageMode::LoseState {
@@ -131,6 +126,16 @@ fn all_kept(mut results: impl Iterator<Item = ProbeResult>) -> ProbeResult {
 }
 
 /// A search for the start time at which a disruption is worst for the lock holder.
+///
+/// A fault is usually worst if it begins just before the holder would have acted, so the search starts
+/// one before each of the holder's steps. It skips the middle of long work and cycles that repeat, and
+/// tries at most 100 steps in each of up to three phases of a tenure.
+///
+/// It also tries a few times between steps. A pause also starts 1 µs before a step of the work, and as
+/// late as the library could still report the loss before the work ends. An outage also starts as soon
+/// as the work begins, and so that the library's retry window ends as a renewal is refused.
+///
+/// No other time is tried, so the search can overestimate a tolerance.
 #[derive(Debug)]
 pub struct ToleranceSearch {
     /// The fault-free runs into which the disruption is injected. Never empty.
@@ -166,8 +171,8 @@ impl ToleranceSearch {
         self
     }
 
-    /// Returns whether the holder is known to keep the lock during any disruption of exactly this
-    /// duration. That is much faster than computing the [`limit`](Self::limit).
+    /// Returns whether the holder keeps the lock during a disruption of exactly this duration, at every
+    /// start time that is tried. That is much faster than computing the [`limit`](Self::limit).
     pub fn tolerates(&self, duration: Duration) -> bool {
         self.probe_all(duration) == ProbeResult::Kept
     }
@@ -193,7 +198,8 @@ impl ToleranceSearch {
         self.worst_case().injection
     }
 
-    /// Returns the longest disruption during which the holder always keeps the lock.
+    /// Returns the longest disruption during which the holder keeps the lock at every start time that
+    /// is tried.
     pub fn limit(&self) -> Limit {
         let WorstCase { duration, injection } = self.worst_case();
         let witness = match duration {
@@ -247,7 +253,13 @@ impl ToleranceSearch {
             let injection = Injection { run: *run, ..worst };
             match result {
                 ProbeResult::Kept => {}
-                ProbeResult::Lost => return impossible(injection),
+                ProbeResult::Lost => {
+                    return match self.run_that_loses_without_fault() {
+                        Some(run) => impossible(Injection { run, ..worst }),
+                        // Only the safety margin fails, which is a bound and not a run.
+                        None => WorstCase { duration: LimitValue::Unknown, injection },
+                    };
+                }
                 ProbeResult::Unknown => {
                     return WorstCase { duration: LimitValue::Unknown, injection };
                 }
@@ -255,6 +267,12 @@ impl ToleranceSearch {
         }
         let duration = if self.is_exhaustive { value } else { LimitValue::Unknown };
         WorstCase { duration, injection: worst }
+    }
+
+    fn run_that_loses_without_fault(&self) -> Option<Setup> {
+        let loses_lock =
+            |run: &Setup| self.visit_points_of(run, |_, _| ProbeResult::Kept) == ProbeResult::Lost;
+        self.runs.iter().copied().find(loses_lock)
     }
 
     /// Returns the longest disruption worth trying: a holder that tolerates this duration tolerates

@@ -123,6 +123,11 @@ pub(super) fn tolerated_duration(limit: Limit) -> Option<Duration> {
     }
 }
 
+/// Fails if too few limits of [`locks`] guarantee anything, because a test skips the others.
+fn assert_enough_limits(tested: usize) {
+    assert!(tested >= sweep::min_hits(200), "only {tested} limits were tested");
+}
+
 fn assert_survives_pause(lock: &Resolved, duration: Duration, runs: usize) {
     for (_, trace) in with_fault(lock, Fault::pause(A, duration), runs) {
         assert!(!loses_lock(&trace), "{}", trace.resolved.print());
@@ -154,12 +159,15 @@ fn assert_fails_over_within(lock: &Resolved, limit: Duration, runs: usize) {
 
 #[test]
 fn holder_survives_pause_within_limit_at_random_times() {
+    let mut tested = 0;
     for lock in locks() {
         let Some(limit) = tolerated_duration(pause_tolerance(lock.setup())) else { continue };
         for duration in [limit, limit * 9 / 10] {
             assert_survives_pause(&lock, duration, 25);
         }
+        tested += 1;
     }
+    assert_enough_limits(tested);
 }
 
 #[test]
@@ -287,6 +295,7 @@ fn first_holder_and_waiter_survive_pause_within_limit_at_every_step() {
 
 #[test]
 fn failover_time_never_exceeds_limit() {
+    let mut tested = 0;
     for lock in locks() {
         let limits = Limits::of(lock.setup());
         let (LimitValue::Finite(limit), Some(_)) =
@@ -295,7 +304,9 @@ fn failover_time_never_exceeds_limit() {
             continue;
         };
         assert_fails_over_within(&lock, limit, 25);
+        tested += 1;
     }
+    assert_enough_limits(tested);
 }
 
 #[test]
@@ -380,6 +391,14 @@ fn outage_tolerance_is_unknown_if_recovery_depends_on_chance() {
 }
 
 #[test]
+fn pause_tolerance_is_unknown_if_only_the_safety_margin_fails() {
+    let lock = resolve_query("service=consul&renew=work&jitter=3319.345");
+    let limit = pause_tolerance(lock.setup());
+    assert_eq!(limit.duration, LimitValue::Unknown);
+    assert!(!loses_lock(&Trace::of(&limit.witness)));
+}
+
+#[test]
 fn each_limit_is_demonstrated_by_its_example_run() {
     for params in sample(any_setups()).take(sweep::input_count(600)) {
         let lock = params.resolve();
@@ -445,13 +464,16 @@ fn search_finds_no_lost_update_within_pause_tolerance() {
 
 #[test]
 fn holder_survives_outage_within_limit() {
+    let mut tested = 0;
     for lock in locks() {
         for OutageLimit { mode, limit } in Limits::of(lock.setup()).outages {
             if let Some(duration) = tolerated_duration(limit) {
                 assert_survives_outage(&lock, mode, duration, 25);
+                tested += 1;
             }
         }
     }
+    assert_enough_limits(tested);
 }
 
 #[test]

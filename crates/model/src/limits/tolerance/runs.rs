@@ -15,8 +15,8 @@ use crate::time::{Duration, Time};
 /// The number of events after which a holder's renewals only repeat themselves.
 const FIRST_EVENTS: usize = 1_000;
 
-/// Returns runs that cover every situation that the holder can be in. They vary the holder's
-/// behavior, its position in the wait queue, and its timing relative to the service's expiry scans.
+/// Returns the runs into which a disruption is injected. They vary the holder's behavior,
+/// its position in the wait queue, and its timing relative to the service's expiry scans.
 pub fn holder_runs(lock: &Setup, is_outage: bool) -> Vec<Setup> {
     let (mut run, profile) = (with_max_latency(lock), lock.profile());
     let is_leader = run.workload.kind().is_leader();
