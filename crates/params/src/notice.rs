@@ -77,6 +77,8 @@ pub enum Notice {
     ConflictingValue {
         /// The conflicting setting.
         conflict: Conflict,
+        /// The lock service.
+        service: ServiceKind,
         /// The requested value.
         value: String,
         /// The value that is used instead.
@@ -168,7 +170,10 @@ impl Notice {
     /// page does instead.
     pub fn message(&self) -> String {
         match self {
-            Notice::UnknownKey { key, .. } => format!("Unknown key: {key}."),
+            Notice::UnknownKey { key, intended: None } => format!("Unknown key: {key}."),
+            Notice::UnknownKey { key, intended: Some(intended) } => {
+                format!("Unknown key: {key}. Did you mean {intended}?")
+            }
             Notice::InvalidValue { key, value, allowed, .. } => {
                 let value = if value.is_empty() { "(empty)" } else { value.as_str() };
                 format!("Invalid value for {key}: {value}. Expected {allowed}.")
@@ -198,8 +203,11 @@ impl Notice {
                 let (storage, service) = (storage.keyword(), service.keyword());
                 format!("Cannot use storage={storage} with service={service}, {reason}.")
             }
-            Notice::ConflictingValue { conflict, value, .. } => {
+            Notice::ConflictingValue { conflict, service, value, .. } => {
                 let reason = match conflict {
+                    Conflict::Lease if *service == ServiceKind::Consul => {
+                        "a Consul session without a TTL is not modeled. It requires service=redis"
+                    }
                     Conflict::Lease => {
                         "this service’s locks always expire. It requires service=redis"
                     }
@@ -241,9 +249,7 @@ impl Notice {
     /// Returns the sentence that says what the page does instead, such as "Using 5."
     fn fallback_message(&self) -> Option<String> {
         match self {
-            Notice::UnknownKey { key, intended: Some(intended) } => {
-                Some(format!("Did you mean {intended}? Ignoring {key}."))
-            }
+            Notice::UnknownKey { key, intended: Some(_) } => Some(format!("Ignoring {key}.")),
             Notice::UnknownKey { intended: None, .. }
             | Notice::InvalidFault { .. }
             | Notice::MissingFaultTarget { .. } => Some("Ignoring it.".into()),

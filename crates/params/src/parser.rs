@@ -147,7 +147,12 @@ impl QueryParser {
                         }
                         let [value, fallback] =
                             [given, validated.into()].map(|it| key.kind.print((key.get)(&it)));
-                        Notice::ConflictingValue { conflict, value, fallback }
+                        Notice::ConflictingValue {
+                            conflict,
+                            service: validated.service,
+                            value,
+                            fallback,
+                        }
                     })
                 }
                 ValidationIssue::UnsupportedStorageCheck(storage) => {

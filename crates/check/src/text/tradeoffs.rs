@@ -198,8 +198,13 @@ fn more_renewals(current: &Diagnosis, proposed: &Diagnosis) -> Option<String> {
 
 fn setting_cost(setting: Setting, current: &Diagnosis, proposed: &Diagnosis) -> Option<String> {
     let lock = proposed.query.lock;
+    // A lock that is renewed lasts for as long as its run does, however short its lease is.
+    let now_expires_before_next_run = lock.workload.is_scheduled()
+        && !proposed.query.run().setup().has_renewals()
+        && lock.lease < lock.every
+        && lock.every <= current.query.lock.lease;
     Some(match setting.key.name {
-        name::LEASE if lock.workload.is_scheduled() && lock.lease < lock.every && lock.every <= current.query.lock.lease => {
+        name::LEASE if now_expires_before_next_run => {
             "The lock now expires before the next run is due, so a run that takes too long no longer blocks the next one.".into()
         }
         name::LEASE if lock.lease > current.query.lock.lease && current.limit(Requirement::FailoverTime).and(proposed.limit(Requirement::FailoverTime)).is_none() => "After a crash, the lock stays held for longer.".into(),

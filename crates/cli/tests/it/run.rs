@@ -95,6 +95,8 @@ fn invalid_query_exits_with_2_and_prints_notice() {
             "Invalid value for lease: 0. Expected none, or 0.5 to 48h (in seconds, or with the unit ms, s, m or h).",
         ),
         ("color=red", "Unknown key: color."),
+        ("leese=4", "Unknown key: leese. Did you mean lease?"),
+        ("service=consul&lease=none", "a Consul session without a TTL is not modeled"),
         ("service=redlock&storage=fencing", "service=redlock, which issues no fencing tokens."),
         ("seed=1&seed=2", "Duplicate key: seed."),
     ] {
