@@ -2,7 +2,7 @@
 
 use locksim_model::causes::{FailedMessages, SentWrite};
 use locksim_model::engine::StepBudget;
-use locksim_model::event::{AbortReason, MessageTopic, RejectReason};
+use locksim_model::event::{AbortReason, LockEndReason, MessageTopic, RejectReason};
 use locksim_model::fact::{AbandonReason, MessageFate};
 use locksim_model::protocol::Protocol;
 use locksim_model::{AbortPolicy, Event, EventKind, FaultKind, Outcome, StorageCheckKind, Time};
@@ -116,7 +116,10 @@ fn near_miss(run: &Run, accepted: &AcceptedWrite) -> NearMissReason {
     if is_alone && accepted.sent.arrives_in_lock_delay {
         NearMissReason::LockDelay
     } else if is_down && accepted.has_lease && waits_out_lease {
-        NearMissReason::RestartDelay
+        let release =
+            EventKind::KeyRemoved { client: write.client, reason: LockEndReason::Released };
+        let releases_keys = run.next_event(accepted.event, |event| event.kind == release).is_some();
+        NearMissReason::RestartDelay { releases_keys }
     } else if run.records_jobs() {
         NearMissReason::RecordedJob
     } else if let Some(other) = run.attempts().find(has_skipped) {

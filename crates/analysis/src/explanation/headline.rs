@@ -222,7 +222,7 @@ impl Headline {
             (Some(tenure), _) => {
                 let Interval { from, to } = tenure.span;
                 let next_start = run.tenures.iter().map(|next| next.span.from).find(|at| *at >= to);
-                Headline::JobsBlocked(next_start.unwrap_or(to).since(from))
+                Headline::JobsBlocked(next_start.unwrap_or(to.max(run.trace.end)).since(from))
             }
             (None, [job]) => Headline::JobMissed(job.period),
             (None, [first, .., last]) => Headline::JobsMissed(first.period, last.period),

@@ -211,8 +211,8 @@ impl Succession<'_> {
         } else {
             let downtime = ended_by(self.downtime, next).filter(|_| !run.trace.outcome.is_unsafe());
             let (downtime, check) = (downtime?, run.setup().client_rules.sessions().takeover_delay);
-            let is_noticeable = !is_released
-                && is_significant(check.min(afterward.duration()), downtime.span.duration());
+            let is_noticeable =
+                is_significant(check.min(afterward.duration()), downtime.span.duration());
             (downtime.causes.iter().find_map(sleep))
                 .or(is_noticeable.then_some(TakeoverDelay::PredecessorCheck(check)))
         }
@@ -289,7 +289,13 @@ pub(super) fn skip_at(run: &Run, event: usize, missed: Missed) -> Option<Step> {
             .any(|streak| streak.next_event <= event);
     let denial = run.denial(attempt).filter(|_| reason == SkipReason::LockDenied);
     let denied = denial.map(|denial| SkipCause::Denied(denial.blocker));
-    let blocker = if is_releasing { Some(SkipCause::OwnRelease) } else { denied };
+    let blocker = if !is_releasing {
+        denied
+    } else if attempt.acquired_at.is_some() {
+        Some(SkipCause::OwnRelease)
+    } else {
+        Some(SkipCause::OwnWithdrawal)
+    };
     // Only a holder can be said to block a whole series of jobs.
     let missed = match (missed, blocker) {
         (Missed::One, _) | (_, Some(SkipCause::Denied(Blocker::Holder(_)))) => missed,

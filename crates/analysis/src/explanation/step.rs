@@ -337,6 +337,9 @@ pub enum SkipCause {
 
     /// The client is still retrying its release, which a fault keeps from the service.
     OwnRelease,
+    /// The client never acquired the lock for its previous job, and is still withdrawing that request,
+    /// because a fault keeps it from the service.
+    OwnWithdrawal,
 }
 
 /// The jobs that nobody runs because a client skips them.
@@ -500,7 +503,10 @@ pub enum NearMissReason {
     /// It arrives while a server is down, and before anyone else has acquired the lock.
     ServerDown,
     /// It arrives within its lease, which a server that has lost the lock waits out.
-    RestartDelay,
+    RestartDelay {
+        /// Whether the writer then releases its other keys, which frees the lock sooner.
+        releases_keys: bool,
+    },
     /// The lock records that the job has run, even after its lease.
     RecordedJob,
     /// This client happens to have skipped the job already.
@@ -539,7 +545,7 @@ impl NearMissReason {
     pub fn is_luck(self) -> bool {
         match self {
             NearMissReason::LockDelay
-            | NearMissReason::RestartDelay
+            | NearMissReason::RestartDelay { .. }
             | NearMissReason::RecordedJob => false,
             NearMissReason::ServerDown
             | NearMissReason::AlreadySkipped(_)

@@ -551,7 +551,7 @@ claims! {
         ),
     ],
     S::Ending(_, Ending::HarmlessWrite(_, NearMissReason::LockDelay)) => [no_lock_delay()],
-    S::Ending(_, Ending::HarmlessWrite(_, NearMissReason::RestartDelay)) => [
+    S::Ending(_, Ending::HarmlessWrite(_, NearMissReason::RestartDelay { .. })) => [
         with(quick_restart, loses_update),
     ],
     S::Ending(_, Ending::HarmlessWrite(_, NearMissReason::RecordedJob)) => [

@@ -172,6 +172,15 @@ pub fn format_times(count: usize) -> String {
     }
 }
 
+/// Joins clauses with "and". Equal neighbors are merged, as in "A pauses for 8 s twice".
+pub(crate) fn join_clauses(clauses: &[String]) -> String {
+    let merge = |group: &[String]| match group.len() {
+        1 => group[0].clone(),
+        count => format!("{} {}", group[0], format_times(count)),
+    };
+    join_with_and(&clauses.chunk_by(String::eq).map(merge).collect::<Vec<String>>())
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -18,10 +18,10 @@ use locksim_params::{
 
 use super::faults::{fault_clause_with, start_clause};
 use super::names::{
-    backend_name, join_with_and, nowrap_units, receiver_name, service_name, storage_check_name,
+    backend_name, nowrap_units, receiver_name, service_name, storage_check_name,
     storage_check_predicate, unsupported_reason,
 };
-use super::phrases::{format_duration, spell_number, storage_check_clause};
+use super::phrases::{format_duration, join_clauses, spell_number, storage_check_clause};
 use super::precision::format_exact;
 use super::settings::{describe_setting, granted_lease_suffix};
 
@@ -161,7 +161,7 @@ fn custom_faults_clause(setup: &Setup) -> String {
                 fault_clause_with(fault, setup, second_mention(setup.service.kind()))
             }));
     let clauses: Vec<String> = clauses.collect();
-    if clauses.is_empty() { "nothing fails".into() } else { nowrap_units(&join_with_and(&clauses)) }
+    if clauses.is_empty() { "nothing fails".into() } else { nowrap_units(&join_clauses(&clauses)) }
 }
 
 /// Returns whether a fault partitions A from one server for the entire run.

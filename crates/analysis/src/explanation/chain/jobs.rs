@@ -119,7 +119,11 @@ impl ChainBuilder<'_> {
             ) => (failed(MessageTopic::Request), period),
             StepKind::Rival(
                 _,
-                Rival::Skips { blocker: Some(SkipCause::OwnRelease), period, .. },
+                Rival::Skips {
+                    blocker: Some(SkipCause::OwnRelease | SkipCause::OwnWithdrawal),
+                    period,
+                    ..
+                },
             ) => (failed(MessageTopic::Release), period),
             _ => (None, job),
         };

@@ -205,7 +205,10 @@ impl Holder<'_> {
         let (whole, remainder) =
             (noticed_at.since(period.lease.from), noticed_at.since(self.attempt.hold_ended_at));
         let lateness = noticed_at.since(period.until);
-        if !profile.scan_period.is_zero() && lateness >= MIN_LATENESS && lateness * 20 > whole {
+        // A wait that is longer than the lease needs a reason, however small a part the scan is.
+        let outlasts_lease = remainder >= self.run.setup().granted_lease() + MIN_LATENESS;
+        let is_noticeable = lateness * 20 > whole || outlasts_lease;
+        if !profile.scan_period.is_zero() && lateness >= MIN_LATENESS && is_noticeable {
             Some(ExpiryTiming::NoticedLate)
         } else {
             let is_shorter = is_significant(whole.saturating_sub(remainder), whole);

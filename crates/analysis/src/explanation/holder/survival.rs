@@ -127,6 +127,7 @@ impl Holder<'_> {
         };
         if let Some(expiry) =
             own_event(start, |kind| kind == EventKind::LocalLeaseExpired).filter(is_gap)
+            && !self.has_written_before(expiry)
         {
             let at = run.trace.events[expiry].at;
             if run.is_lease_suspended(self.client, at)
@@ -172,6 +173,15 @@ impl Holder<'_> {
                 Some((own_event(start, is_release)?, Protection::DoneInTime { has_renewed }))
             }
         }
+    }
+
+    /// Returns whether the holder's only write arrives before the event `expiry`, which then decides
+    /// nothing. A leader goes on writing, and the expiry of a lock that is stuck matters to its waiters.
+    fn has_written_before(&self, expiry: usize) -> bool {
+        if self.run.workload().is_leader() || self.is_stuck() {
+            return false;
+        }
+        self.run.writes_of(self.attempt).any(|write| write.has_lease && write.event < expiry)
     }
 
     /// Returns whether the service sees no gap in a lease that expires at `expiry` by the holder's clock.

@@ -198,7 +198,11 @@ impl Notes<'_> {
             }
             _ => None,
         };
-        let headline = Headline::of_violation(run, finding);
+        let mut headline = Headline::of_violation(run, finding);
+        // The note names the causes of this violation, which do not explain another client's late write.
+        if let Headline::GivesUp { late_writer, .. } = &mut headline {
+            *late_writer = None;
+        }
         self.list.extend([
             Note::Violation { property, headline, causes, until },
             Note::MaskedFaults(masked),

@@ -13,9 +13,9 @@ use super::headline::clients_do;
 use super::{FENCING_GAP_NOTE, VerdictWriter, sentence};
 use crate::text::assumption::describe_assumption;
 use crate::text::faults::{fault_clause, fault_noun};
-use crate::text::names::{join_with_and, property_clause, storage_check_predicate};
+use crate::text::names::{property_clause, storage_check_predicate};
 use crate::text::phrases::{
-    describe_rejection, format_approx, format_duration, format_times, spell_count, spell_number,
+    describe_rejection, format_approx, format_duration, join_clauses, spell_count, spell_number,
 };
 use crate::text::settings::describe_setting;
 
@@ -158,18 +158,12 @@ impl VerdictWriter<'_> {
         format!("{result}. {}", describe_rejection(&rejected.write, rejected.reason, self.setup))
     }
 
-    /// Lists causes. Equal ones are merged, as in "A pauses for 8 s twice".
     fn causes(&self, causes: &[Cause]) -> String {
         let describe = |cause: &Cause| match cause {
             Cause::Fault(fault) => fault_clause(fault, self.setup),
             Cause::Setting(key) => self.setting(key),
         };
-        let clauses: Vec<String> = causes.iter().map(describe).collect();
-        let merge = |group: &[String]| match group.len() {
-            1 => group[0].clone(),
-            count => format!("{} {}", group[0], format_times(count)),
-        };
-        join_with_and(&clauses.chunk_by(String::eq).map(merge).collect::<Vec<String>>())
+        join_clauses(&causes.iter().map(describe).collect::<Vec<String>>())
     }
 
     fn setting(&self, key: &Key) -> String {
@@ -224,7 +218,7 @@ impl VerdictWriter<'_> {
             None if downtime.is_without_leader => "there is no leader",
             None => "no work is done",
         };
-        let (reasons, partly) = (join_with_and(&reasons), if is_partial { "partly " } else { "" });
+        let (reasons, partly) = (join_clauses(&reasons), if is_partial { "partly " } else { "" });
         match duration.map(format_approx) {
             None => format!("the wait is longer because {reasons}"),
             Some(duration) if reasons.is_empty() => format!("{subject} for {duration}"),

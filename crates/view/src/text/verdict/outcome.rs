@@ -135,6 +135,9 @@ impl VerdictWriter<'_> {
             (_, Some(SkipCause::OwnRelease)) => {
                 "it is still trying to release the lock of its previous job".into()
             }
+            (_, Some(SkipCause::OwnWithdrawal)) => {
+                "it is still trying to withdraw its previous request".into()
+            }
             (SkipReason::LockDenied, None) if self.setup.profile().is_once_per_period() => {
                 "the lock records that the job has already run".into()
             }
@@ -478,7 +481,10 @@ impl VerdictWriter<'_> {
                     "{write}, but {luck}nobody else has acquired it, because a server is still down"
                 )
             }
-            NearMissReason::RestartDelay => format!(
+            NearMissReason::RestartDelay { releases_keys: true } => format!(
+                "{write}, but the server stays down for a whole lease, so nobody else can acquire it before {client} releases its other keys"
+            ),
+            NearMissReason::RestartDelay { releases_keys: false } => format!(
                 "{write}, but nobody else can acquire it, because the server stays down for a whole lease"
             ),
             NearMissReason::RecordedJob => {
