@@ -5,7 +5,7 @@
 // changes an element. Each first puts back the children that Leptos left there, and the translator then
 // translates them again.
 //
-// It changes prototypes, so it must run only in our own documents, and never in a host's page.
+// It changes prototypes, so a script that runs in a host's page must not import it.
 
 /**
  * The children that Leptos has given each of its elements, in order.

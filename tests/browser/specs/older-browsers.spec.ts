@@ -31,7 +31,7 @@ for (const [url, lastPart] of [
     expect(await modernRules(page)).toEqual([]);
   });
 
-test("without popovers, the two menus are hidden along with their buttons", async ({ page }) => {
+test("a browser without popovers shows neither the menus nor their buttons", async ({ page }) => {
   await page.route("**/site.css", async (route) => {
     const styles = await (await route.fetch()).text();
     // Only the style sheet of a browser that has popovers hides a closed one.
