@@ -28,6 +28,7 @@ mod requirement;
 mod risks;
 mod rounding;
 mod sizing;
+mod status;
 mod tradeoff;
 mod tuning;
 mod waiting;
@@ -46,6 +47,7 @@ use locksim_params::{Params, Resolved, schema};
 use propose::propose;
 use requirement::RequiredValues;
 pub use requirement::{Measurement, Requirement, effective_settings, with_margin};
+pub use status::WarningPolicy;
 pub use tradeoff::{LeaseTradeoff, lease_tradeoffs};
 pub use tuning::{drift_tolerance, lease_to_hold_ratio};
 

@@ -28,4 +28,4 @@ pub use document::{COMMENT_MARKER, Document, MAX_TEXT_LEN, OtherLock, ReadError,
 pub use edit::{Edit, Hunk, edit, fragment};
 pub use lock::{FoundLock, LockKind, Reading, Role};
 pub use scan::MAX_LOCKS;
-pub use shared::{SharedOption, shared_options};
+pub(crate) use shared::{SharedOption, shared_options};

@@ -6,10 +6,8 @@ use std::path::{MAIN_SEPARATOR, Path, PathBuf, absolute};
 
 use ignore::WalkBuilder;
 use ignore::gitignore::{Gitignore, GitignoreBuilder};
-use locksim_check::reader::{
-    COMMENT_MARKER, Document, MAX_TEXT_LEN, SharedOption, read, shared_options,
-};
-use locksim_check::text::ConstantUsage;
+use locksim_check::reader::{COMMENT_MARKER, MAX_TEXT_LEN};
+use locksim_check::scan::{Message, SourceFile, Sources};
 
 /// The extensions of the files that are read in a directory. A file that is named is always read.
 const EXTENSIONS: &[&str] = &[
@@ -34,114 +32,88 @@ const SKIPPED: &[&str] = &[
     "*.spec.*",
 ];
 
-/// A text and the locks in it.
-pub struct SourceFile {
-    /// The path, in a form that is safe to print.
-    pub name: String,
-    /// Where the file is, or `None` for stdin.
-    path: Option<PathBuf>,
-    pub text: String,
-    pub document: Document,
-    /// The options that may apply to the locks of other files.
-    pub shared_options: Vec<SharedOption>,
+/// Reads stdin for `-`, each file, and the files with locks or their options in each directory.
+/// Below a directory, it skips the paths that match one of the `excluded` globs.
+pub fn read(arguments: &[&Path], excluded: &[String]) -> Sources {
+    let mut sources = Sources::default();
+    let skipped = match skipped_paths(excluded) {
+        Ok(skipped) => skipped,
+        Err(error) => return Sources { messages: vec![Message::Error(error)], ..sources },
+    };
+
+    for &argument in arguments {
+        let file = if argument == "-" {
+            parse("<stdin>", Path::new(""), read_text(Ok(io::stdin())))
+        } else if argument.is_dir() {
+            read_directory(argument, &skipped, &mut sources);
+            continue;
+        } else {
+            open(argument, argument)
+        };
+        match file {
+            Ok(file) => sources.files.push(file),
+            Err(error) => sources.messages.push(Message::Error(error)),
+        }
+    }
+    sources
 }
 
-impl SourceFile {
-    /// Finds the locks in `text`. `own_path` is the part of its path that may name a library.
-    fn new(name: String, own_path: &Path, text: String) -> Result<SourceFile, String> {
-        let document = match read(&text) {
-            Ok(document) => document,
+/// Adds the files below `root` to `sources`, with a message for each that cannot be read, and one
+/// that counts those that match `skipped`.
+fn read_directory(root: &Path, skipped: &Gitignore, sources: &mut Sources) {
+    let mut skipped_count = 0;
+    for path in source_paths(root) {
+        let path = match path {
+            Ok(path) => path,
+            Err(error) => {
+                sources.messages.push(Message::Skipped(escape(&error.to_string())));
+                continue;
+            }
+        };
+        let own_path = path.strip_prefix(root).unwrap_or(&path);
+        let is_skipped = skipped.matched_path_or_any_parents(own_path, false).is_ignore();
+        let has_marker =
+            || read_text(File::open(&path)).is_ok_and(|text| text.contains(COMMENT_MARKER));
+        if is_skipped && !has_marker() {
+            skipped_count += 1;
+            continue;
+        }
+
+        match open(&path, own_path) {
+            Ok(file) if is_skipped && !file.has_comment() => skipped_count += 1,
+            Ok(file) if file.is_relevant() => sources.files.push(file),
+            Ok(_) => {}
             // The requirements in a file must not be dropped with it.
-            Err(error) if text.contains(COMMENT_MARKER) => {
-                eprintln!("skipped: {name}: {error}");
-                let line =
-                    text.lines().take_while(|line| !line.contains(COMMENT_MARKER)).count() + 1;
-                Document { stray_comments: vec![line], ..Document::default() }
-            }
-            Err(error) => return Err(format!("{name}: {error}")),
-        };
-        let shared_options = shared_options(&text, &with_slashes(own_path));
-        Ok(SourceFile { name, path: None, text, document, shared_options })
-    }
-
-    /// Reads a file. Unlike a pasted text, it is not known to have a lock, so doubtful ones only get a
-    /// notice.
-    fn open(path: &Path, own_path: &Path) -> Result<SourceFile, String> {
-        let name = escape(&with_slashes(path.strip_prefix(".").unwrap_or(path)));
-        let text =
-            read_text(File::open(path)).map_err(|error| format!("cannot read {name}: {error}."))?;
-        let mut file = SourceFile::new(name, own_path, text)?;
-        file.path = absolute(path).ok();
-        for lock in file.document.locks.extract_if(.., |lock| lock.is_ambiguous) {
-            eprintln!(
-                "notice: {}:{} may be a lock ({}), but it is not checked, because the file does not \
-                show that. If it is one, add a `{COMMENT_MARKER}` comment above it.",
-                file.name,
-                lock.line,
-                lock.kind.name()
-            );
-        }
-        Ok(file)
-    }
-
-    /// Searches the files beside this one, and the files and directories in `arguments`, for a use of
-    /// this file's `constant`.
-    pub fn usage_of(&self, constant: &str, arguments: &[&Path]) -> ConstantUsage {
-        let Some(own) = &self.path else { return ConstantUsage::Unknown };
-        let folder = own.parent().unwrap_or(own);
-        let module =
-            if own.ends_with("__init__.py") { folder.file_name() } else { own.file_stem() };
-        let module = module.unwrap_or_default().to_string_lossy();
-        let extension = own.extension().unwrap_or_default();
-        // Go and Kotlin use the names of their own package without naming the file.
-        let has_packages = extension == "go" || extension == "kt";
-        let uses_constant = |other: PathBuf| {
-            if other == *own || other.extension() != Some(extension) || !other.is_file() {
-                return false;
-            }
-            let text = read_text(File::open(&other)).unwrap_or_default();
-            let is_in_package = has_packages && other.parent() == Some(folder);
-            has_name(&text, constant) && (is_in_package || has_name(&text, &module))
-        };
-
-        let siblings = folder.read_dir().into_iter().flatten().flatten().map(|entry| entry.path());
-        let scanned =
-            arguments.iter().filter(|path| path.exists()).flat_map(|root| source_paths(root));
-        if siblings.chain(scanned).filter_map(|path| absolute(path).ok()).any(uses_constant) {
-            ConstantUsage::Shared
-        } else if extension == "go" || arguments.iter().any(|path| path.is_dir()) {
-            // A Go constant that is not exported cannot leave its directory.
-            ConstantUsage::Local
-        } else {
-            ConstantUsage::Unknown
+            Err(error) if has_marker() => sources.messages.push(Message::Error(error)),
+            Err(error) => sources.messages.push(Message::Skipped(error)),
         }
     }
 
-    /// Returns what starts a line comment in the file's language, or `None` for JSON.
-    pub fn comment_start(&self) -> Option<&'static str> {
-        const WITH_HASH: [&str; 8] = ["j2", "py", "service", "sh", "tmpl", "tpl", "yaml", "yml"];
-        let extension = self.name.rsplit('.').next().unwrap_or_default();
-        if extension == "json" {
-            None
-        } else if WITH_HASH.contains(&extension) {
-            Some("#")
-        } else {
-            Some("//")
-        }
-    }
-
-    fn has_comment(&self) -> bool {
-        let Document { locks, stray_comments, .. } = &self.document;
-        !stray_comments.is_empty() || locks.iter().any(|lock| !lock.comment.is_empty())
+    if skipped_count > 0 {
+        let noun = if skipped_count == 1 { "file" } else { "files" };
+        sources.messages.push(Message::Skipped(format!(
+            "{skipped_count} {noun} in {} (tests, build output or --exclude).",
+            escape(&root.to_string_lossy())
+        )));
     }
 }
 
-/// Returns whether `text` has `name`, other than as a part of a longer name.
-fn has_name(text: &str, name: &str) -> bool {
-    text.split(|letter: char| !letter.is_alphanumeric() && letter != '_').any(|word| word == name)
+/// Reads a file. `own_path` is the part of its `path` that may name a library.
+fn open(path: &Path, own_path: &Path) -> Result<SourceFile, String> {
+    let name = escape(&with_slashes(path.strip_prefix(".").unwrap_or(path)));
+    let mut file = parse(&name, own_path, read_text(File::open(path)))?;
+    file.path = absolute(path).ok();
+    Ok(file)
 }
 
-fn read_text(reader: io::Result<impl Read>) -> io::Result<String> {
+fn parse(name: &str, own_path: &Path, text: io::Result<String>) -> Result<SourceFile, String> {
+    let text = text.map_err(|error| format!("cannot read {name}: {error}."))?;
+    SourceFile::read(name, &with_slashes(own_path), &text)
+        .map_err(|error| format!("{name}: {error}"))
+}
+
+/// Reads a text of up to one byte more than the reader accepts.
+pub fn read_text(reader: io::Result<impl Read>) -> io::Result<String> {
     // One more byte shows that the text is too long, without reading an endless stream.
     let mut bytes = Vec::with_capacity(1 << 14);
     reader?.take(MAX_TEXT_LEN as u64 + 1).read_to_end(&mut bytes)?;
@@ -168,7 +140,7 @@ fn escape(name: &str) -> String {
 /// # Errors
 ///
 /// Fails if one of the `excluded` globs is malformed.
-pub fn skipped_paths(excluded: &[String]) -> Result<Gitignore, String> {
+fn skipped_paths(excluded: &[String]) -> Result<Gitignore, String> {
     let mut builder = GitignoreBuilder::new("");
     builder.allow_unclosed_class(false);
     for glob in SKIPPED.iter().copied().chain(excluded.iter().map(String::as_str)) {
@@ -182,64 +154,20 @@ pub fn skipped_paths(excluded: &[String]) -> Result<Gitignore, String> {
     builder.build().map_err(|error| format!("Invalid value for --exclude: {error}."))
 }
 
-/// Reads stdin for `-`, a file, or the files with locks or their options in a directory. What cannot
-/// be read within a directory is reported on stderr, and so is the number of its `skipped` files.
-pub fn read_argument(argument: &str, skipped: &Gitignore) -> Result<Vec<SourceFile>, String> {
-    let root = Path::new(argument);
-    if argument == "-" {
-        let text =
-            read_text(Ok(io::stdin())).map_err(|error| format!("cannot read <stdin>: {error}."))?;
-        return Ok(vec![SourceFile::new("<stdin>".into(), Path::new(""), text)?]);
-    }
-    if !root.is_dir() {
-        return Ok(vec![SourceFile::open(root, root)?]);
-    }
-
-    let mut files = Vec::new();
-    let mut skipped_count = 0;
-    for path in source_paths(root) {
-        let own_path = path.strip_prefix(root).unwrap_or(&path);
-        let open = || {
-            SourceFile::open(&path, own_path)
-                .inspect_err(|error| eprintln!("skipped: {error}"))
-                .ok()
-        };
-        if !skipped.matched_path_or_any_parents(own_path, false).is_ignore() {
-            if let Some(file) = open() {
-                files.push(file);
-            }
-        } else if read_text(File::open(&path)).is_ok_and(|text| text.contains(COMMENT_MARKER))
-            && let Some(file) = open().filter(SourceFile::has_comment)
-        {
-            files.push(file);
-        } else {
-            skipped_count += 1;
-        }
-    }
-
-    if skipped_count > 0 {
-        let noun = if skipped_count == 1 { "file" } else { "files" };
-        eprintln!(
-            "skipped: {skipped_count} {noun} in {} (tests, build output or --exclude).",
-            escape(argument)
-        );
-    }
-    files.retain(|file| file.document != Document::default() || !file.shared_options.is_empty());
-    Ok(files)
-}
-
 /// Iterates over the source and configuration files below `root`, in alphabetical order.
-fn source_paths(root: &Path) -> impl Iterator<Item = PathBuf> {
+pub fn source_paths(root: &Path) -> impl Iterator<Item = Result<PathBuf, ignore::Error>> + use<> {
     let walk = WalkBuilder::new(root)
         .require_git(false)
         .sort_by_file_name(Ord::cmp)
         .filter_entry(|entry| !DEPENDENCIES.iter().any(|name| entry.file_name() == *name))
         .build();
     walk.filter_map(|entry| {
-        let entry =
-            entry.inspect_err(|error| eprintln!("skipped: {}", escape(&error.to_string()))).ok()?;
+        let entry = match entry {
+            Ok(entry) => entry,
+            Err(error) => return Some(Err(error)),
+        };
         let is_source = EXTENSIONS.contains(&entry.path().extension()?.to_str()?);
         let is_file = entry.file_type()?.is_file();
-        if is_file && is_source { Some(entry.into_path()) } else { None }
+        if is_file && is_source { Some(Ok(entry.into_path())) } else { None }
     })
 }

@@ -3,17 +3,15 @@
 use locksim_check::adviser::{Assessment, Evaluation, Measurement};
 use locksim_check::input::{Input, ValueSource};
 use locksim_check::query::Setting;
+use locksim_check::scan::{CheckedLock, ScanResult};
 use locksim_check::text::excerpt::NOT_MODELED;
 use locksim_check::text::{AdviceText, FindingText, describe_reason};
 use locksim_params::{Keyword, Resolved};
 use serde_json::{Map, Value, json};
 
-use super::CheckedLock;
-use super::files::SourceFile;
-
 /// Returns one line for each lock, whether it was checked or not.
-pub fn format(locks: &[CheckedLock], files: &[SourceFile]) -> String {
-    let others = files.iter().flat_map(|file| {
+pub fn format(scan: &ScanResult) -> String {
+    let others = scan.files.iter().flat_map(|file| {
         file.document.others.iter().map(|other| {
             json!({
                 "file": file.name,
@@ -28,11 +26,11 @@ pub fn format(locks: &[CheckedLock], files: &[SourceFile]) -> String {
             })
         })
     });
-    locks.iter().map(format_lock).chain(others).map(|lock| lock.to_string() + "\n").collect()
+    scan.locks.iter().map(format_lock).chain(others).map(|lock| lock.to_string() + "\n").collect()
 }
 
 fn format_lock(lock: &CheckedLock) -> Value {
-    let CheckedLock { file, input, assessment, report, unconfirmed } = lock;
+    let CheckedLock { file, input, assessment, report, unconfirmed, .. } = lock;
     let fixed = assessment.after_fix();
     let usable = match &assessment.proposed {
         Some(proposed) => Some(proposed.query),

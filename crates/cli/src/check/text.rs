@@ -8,6 +8,7 @@ use locksim_check::adviser::{Evaluation, Finding, PossibleCause, Severity};
 use locksim_check::input::ValueSource;
 use locksim_check::query::{RequirementKey, Setting};
 use locksim_check::reader::{COMMENT_MARKER, Reading};
+use locksim_check::scan::{CheckedLock, ScanResult, SourceFile};
 use locksim_check::text::excerpt::NOT_MODELED;
 use locksim_check::text::form::{
     FormField, describe_source, format_setting_for_prose, lock_name, main_requirement,
@@ -19,12 +20,18 @@ use locksim_params::library::Renewer;
 use locksim_params::{KEYS, schema};
 use locksim_view::text::join_with_and;
 
-use super::CheckedLock;
-use super::files::SourceFile;
+/// Returns the whole output of a scan.
+pub fn format(scan: &ScanResult, is_verbose: bool) -> String {
+    let mut output = format_locks(&scan.locks, scan.files, is_verbose);
+    for part in [scan.summary(), confirmation(&scan.locks)].into_iter().flatten() {
+        output = format!("{}\n\n{part}", output.trim_end());
+    }
+    output
+}
 
 /// Returns the output for all locks, which ends with what they share: one line of notes for each
 /// library, and the scope of the check.
-pub fn format(locks: &[CheckedLock], files: &[SourceFile], is_verbose: bool) -> String {
+fn format_locks(locks: &[CheckedLock], files: &[SourceFile], is_verbose: bool) -> String {
     let mut notes: BTreeMap<String, BTreeSet<&str>> = BTreeMap::new();
     if !is_verbose {
         for lock in locks {
@@ -56,7 +63,7 @@ pub fn format(locks: &[CheckedLock], files: &[SourceFile], is_verbose: bool) -> 
 }
 
 /// Says what to state so that the requirements depend on no guess, if any do.
-pub fn confirmation(locks: &[CheckedLock]) -> Option<String> {
+fn confirmation(locks: &[CheckedLock]) -> Option<String> {
     let open = locks.iter().filter(|lock| !lock.unconfirmed.is_empty());
     // A pair on the command line would fill that setting for every lock.
     let (how, lines): (_, Vec<String>) = if locks.len() == 1 {
@@ -64,7 +71,7 @@ pub fn confirmation(locks: &[CheckedLock]) -> Option<String> {
     } else {
         let comment = |lock: &CheckedLock| {
             let (file, found) = lock.file.zip(lock.input.found.as_ref())?;
-            let start = file.comment_start().map(|start| format!("{start} {COMMENT_MARKER}"));
+            let start = comment_start(file).map(|start| format!("{start} {COMMENT_MARKER}"));
             let start =
                 start.unwrap_or("JSON has no comments, so check this file alone with".into());
             Some(format!("{}:{}: {start} {}", file.name, found.line, lock.unconfirmed.join(" ")))
@@ -76,6 +83,19 @@ pub fn confirmation(locks: &[CheckedLock]) -> Option<String> {
         change. Look them up, correct them if necessary, and {how}"
     );
     list(&title, &lines)
+}
+
+/// Returns what starts a line comment in the language of `file`, or `None` for JSON.
+fn comment_start(file: &SourceFile) -> Option<&'static str> {
+    const WITH_HASH: [&str; 8] = ["j2", "py", "service", "sh", "tmpl", "tpl", "yaml", "yml"];
+    let extension = file.name.rsplit('.').next().unwrap_or_default();
+    if extension == "json" {
+        None
+    } else if WITH_HASH.contains(&extension) {
+        Some("#")
+    } else {
+        Some("//")
+    }
 }
 
 /// Numbers each condition that several locks have, so that only the first of them spells it out.

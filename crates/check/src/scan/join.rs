@@ -2,13 +2,11 @@
 
 use std::cmp::Reverse;
 use std::ops::Range;
-use std::path::absolute;
 
-use locksim_check::input::Input;
-use locksim_check::query::keys_in;
-use locksim_check::reader::{FoundLock, Reading, Role};
-
-use super::files::SourceFile;
+use super::sources::{Message, SourceFile};
+use crate::input::Input;
+use crate::query::keys_in;
+use crate::reader::{FoundLock, Reading, Role};
 
 /// The flag that kubebuilder gives an operator, which may declare it in any of its files.
 const OPERATOR_FLAG: &str = "--leader-elect";
@@ -30,16 +28,17 @@ struct Entry<'a> {
 }
 
 /// Gives each lock the defaults that other files have for it, and removes each entry that is only a
-/// part of another. Names those on stderr. What a lock still assumes afterward is unknown if another
-/// file may set it.
-pub fn join_parts(files: &mut [SourceFile]) {
+/// part of another. Returns a notice for each of those. What a lock still assumes afterward is
+/// unknown if another file may set it.
+pub(super) fn join_parts(files: &mut [SourceFile]) -> Vec<Message> {
+    let mut notices = Vec::new();
     let all: Vec<Entry> = files.iter().flat_map(Entry::all_in).collect();
-    let join = |entry: Entry| {
+    let mut join = |entry: Entry| {
         if entry.is_part(&all) {
-            eprintln!(
-                "notice: {}:{} is not counted as a lock of its own, because it only configures others.",
+            notices.push(Message::Notice(format!(
+                "{}:{} is not counted as a lock of its own, because it only configures others.",
                 entry.file.name, entry.lock.line
-            );
+            )));
             return None;
         }
         let mut lock = entry.with_settings_of(&entry.sources(&all));
@@ -55,10 +54,11 @@ pub fn join_parts(files: &mut [SourceFile]) {
         Some(lock)
     };
     let joined: Vec<Vec<FoundLock>> =
-        files.iter().map(|file| Entry::all_in(file).filter_map(join).collect()).collect();
+        files.iter().map(|file| Entry::all_in(file).filter_map(&mut join).collect()).collect();
     for (file, locks) in files.iter_mut().zip(joined) {
         file.document.locks = locks;
     }
+    notices
 }
 
 impl<'a> Entry<'a> {
@@ -68,8 +68,8 @@ impl<'a> Entry<'a> {
 
     /// Returns the number of folders that the entry's path has in common with that of `other`.
     fn closeness(self, other: &SourceFile) -> usize {
-        let [own, others] = [self.file, other].map(|file| absolute(&file.name).unwrap_or_default());
-        own.iter().zip(&others).take_while(|(own, other)| own == other).count()
+        let [own, others] = [self.file, other].map(|file| file.path.iter().flatten());
+        own.zip(others).take_while(|(own, other)| own == other).count()
     }
 
     /// Returns whether `other` may have the settings that this entry leaves out.

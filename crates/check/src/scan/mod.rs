@@ -1,0 +1,309 @@
+//! Checks all locks that a command is given, and decides whether it passes.
+//!
+//! This is `locksim check` without its input and output: the caller reads the files and prints the
+//! [`ScanResult`].
+
+mod join;
+mod sources;
+
+use locksim_params::library::LibrarySpec;
+use locksim_params::{Notice, schema};
+pub use sources::{Message, SourceFile, Sources};
+
+use crate::adviser::{Assessment, WarningPolicy, assess};
+use crate::input::Input;
+use crate::query::{CheckQuery, Requirements, keys_in};
+use crate::reader::FoundLock;
+use crate::symptoms::symptom_info;
+use crate::text::Report;
+use crate::text::excerpt::STRAY_COMMENT;
+use crate::text::lookup::{look_up, unsupported_tool, violated_rule};
+
+/// The settings and requirements on the command line, which apply to all locks of a scan.
+pub struct ScanOptions {
+    /// The pairs, as a query string.
+    pairs: String,
+    warnings: WarningPolicy,
+}
+
+impl ScanOptions {
+    /// Creates the options for the query string `pairs`.
+    ///
+    /// # Errors
+    ///
+    /// Returns the first key that is unknown, or whose value is invalid for any lock.
+    pub fn new(pairs: String, warnings: WarningPolicy) -> Result<ScanOptions, Message> {
+        let is_malformed = |notice: &Notice| {
+            matches!(notice, Notice::UnknownKey { .. } | Notice::InvalidValue { .. })
+        };
+        match CheckQuery::parse(&pairs).1.into_iter().find(is_malformed) {
+            Some(notice) => Err(Message::Error(notice.message())),
+            None => Ok(ScanOptions { pairs, warnings }),
+        }
+    }
+
+    /// Returns whether the pairs name a library or a service.
+    fn names_lock(&self) -> bool {
+        form_urlencoded::parse(self.pairs.as_bytes())
+            .any(|(name, _)| name == schema::LIBRARY.name || name == schema::SERVICE.name)
+    }
+}
+
+/// The outcome of a whole scan. Each variant's value is the exit code of `locksim check`.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum ScanStatus {
+    /// No lock has failed, and each stated requirement is met without a guess, or accepted.
+    Passed = 0,
+    /// A lock has failed.
+    Failed = 1,
+    /// No lock has failed, but the input is invalid or something that it asks was not checked.
+    Incomplete = 2,
+}
+
+impl ScanStatus {
+    /// Returns the status of a scan that also has an error, such as output that cannot be written.
+    #[must_use]
+    pub fn with_error(self) -> ScanStatus {
+        match self {
+            ScanStatus::Passed | ScanStatus::Incomplete => ScanStatus::Incomplete,
+            ScanStatus::Failed => ScanStatus::Failed,
+        }
+    }
+}
+
+/// One lock that has been checked.
+pub struct CheckedLock<'a> {
+    /// The file in which the lock was found, or `None` if pairs or an error message describe it.
+    pub file: Option<&'a SourceFile>,
+    /// The lock's settings and requirements, and where they come from.
+    pub input: Input,
+    /// The result of the check.
+    pub assessment: Assessment,
+    /// The result in words.
+    pub report: Report,
+    /// The guesses with which its requirements are met, as `key=value` pairs. Empty if it has errors.
+    pub unconfirmed: Vec<String>,
+    status: ScanStatus,
+}
+
+/// Everything that a scan has found.
+pub struct ScanResult<'a> {
+    options: &'a ScanOptions,
+    /// The files that were scanned.
+    pub files: &'a [SourceFile],
+    /// The locks that were checked, in the order of the files.
+    pub locks: Vec<CheckedLock<'a>>,
+    /// The errors and notices about the input.
+    pub messages: Vec<Message>,
+    /// The number of locks in the files, whether they are modeled or not.
+    found_count: usize,
+}
+
+impl<'a> ScanResult<'a> {
+    /// Checks the lock that the pairs in `options` describe by themselves.
+    pub fn of_pairs(options: &'a ScanOptions) -> ScanResult<'a> {
+        let mut scan = ScanResult::new(options, &[], Vec::new());
+        if options.names_lock() {
+            scan.check_lock(None, &options.pairs);
+        } else if let Some(symptom) = CheckQuery::parse(&options.pairs).0.symptom {
+            let query = CheckQuery::parse(symptom_info(symptom).lock_query).0;
+            let lock = query.without_durations().print();
+            scan.check_lock(None, &Input::merge_pairs(&lock, &options.pairs));
+        } else {
+            scan.reject("there is no lock to check. Give a path, library=… or service=….".into());
+        }
+        scan
+    }
+
+    /// Checks the locks in `sources`, after joining those whose parts are in several files. If there
+    /// is no lock and nothing has gone wrong, a single file is looked up as an error message.
+    pub fn of_files(options: &'a ScanOptions, sources: &'a mut Sources) -> ScanResult<'a> {
+        let mut messages = sources.messages.clone();
+        messages.extend(sources.files.iter_mut().flat_map(SourceFile::drop_ambiguous_locks));
+        messages.extend(join::join_parts(&mut sources.files));
+
+        let files = &sources.files;
+        let mut scan = ScanResult::new(options, files, messages);
+        let locks = scan.select_locks();
+        scan.found_count = locks.len() + scan.unmodeled_count();
+        scan.check_found_locks(&locks);
+        scan.reject_stray_comments();
+        if scan.found_count == 0 && !scan.has_error() {
+            scan.check_message(if let [file] = &files[..] { &file.text } else { "" });
+        }
+        scan
+    }
+
+    /// Returns whether the scan passes.
+    pub fn status(&self) -> ScanStatus {
+        let has_lock = |status| self.locks.iter().any(|lock| lock.status == status);
+        if has_lock(ScanStatus::Failed) {
+            return ScanStatus::Failed;
+        }
+
+        // The requirements on the command line may be meant for a lock that is not modeled.
+        let requirements = CheckQuery::parse(&self.options.pairs).0.requirements;
+        let has_unmodeled_target =
+            self.unmodeled_count() > 0 && requirements != Requirements::default();
+        let is_lookup = self.found_count == 0
+            && self.locks.iter().any(|lock| lock.input.query.symptom.is_some());
+        let has_no_result = self.checked_count() == 0 && !is_lookup;
+
+        if has_lock(ScanStatus::Incomplete)
+            || self.has_error()
+            || has_unmodeled_target
+            || has_no_result
+        {
+            ScanStatus::Incomplete
+        } else {
+            ScanStatus::Passed
+        }
+    }
+
+    /// Returns a line such as "1 of 2 locks checked", if the files have any lock.
+    pub fn summary(&self) -> Option<String> {
+        if self.found_count == 0 {
+            return None;
+        }
+        Some(format!("{} of {} locks checked", self.checked_count(), self.found_count))
+    }
+
+    fn new(
+        options: &'a ScanOptions,
+        files: &'a [SourceFile],
+        messages: Vec<Message>,
+    ) -> ScanResult<'a> {
+        ScanResult { options, files, locks: Vec::new(), messages, found_count: 0 }
+    }
+
+    fn reject(&mut self, message: String) {
+        self.messages.push(Message::Error(message));
+    }
+
+    fn has_error(&self) -> bool {
+        self.messages.iter().any(|message| matches!(message, Message::Error(_)))
+    }
+
+    fn unmodeled_count(&self) -> usize {
+        self.files.iter().map(|file| file.document.others.len()).sum()
+    }
+
+    fn checked_count(&self) -> usize {
+        self.locks.iter().filter(|lock| lock.assessment.current.has_limit()).count()
+    }
+
+    /// Returns the modeled locks in the files. If the pairs name a library or a service, the locks
+    /// of any other are left out and reported as skipped.
+    fn select_locks(&mut self) -> Vec<(&'a SourceFile, &'a FoundLock)> {
+        let stated = CheckQuery::parse(&self.options.pairs).0;
+        let mut selected = Vec::new();
+        for file in self.files {
+            for lock in &file.document.locks {
+                if !self.options.names_lock() || lock.kind.describes(&stated.lock) {
+                    selected.push((file, lock));
+                } else {
+                    self.messages.push(Message::Skipped(format!(
+                        "{}:{}: {} is not the library or service that you named.",
+                        file.name,
+                        lock.line,
+                        lock.kind.name()
+                    )));
+                }
+            }
+        }
+        selected
+    }
+
+    /// Checks each of `locks`. With one lock, the pairs override what was read. With several, they
+    /// fill only what is unknown, and a setting that no lock uses gets a notice.
+    fn check_found_locks(&mut self, locks: &[(&'a SourceFile, &FoundLock)]) {
+        let pairs = &self.options.pairs;
+        if locks.len() <= 1 {
+            for &found in locks {
+                self.check_lock(Some(found), pairs);
+            }
+            return;
+        }
+
+        let mut unused = keys_in(pairs);
+        for &(file, lock) in locks {
+            let own_pairs = Input::open_pairs(lock, pairs);
+            for key in keys_in(&own_pairs).keys() {
+                unused = unused.without(key);
+            }
+            self.check_lock(Some((file, lock)), &own_pairs);
+        }
+
+        for key in unused.keys() {
+            self.messages.push(Message::Notice(format!(
+                "{} was not used. With several locks, it fills only a value that is unknown.",
+                key.name
+            )));
+        }
+    }
+
+    /// Checks the lock that was `found` in a file, or else the one that `pairs` describe.
+    fn check_lock(&mut self, found: Option<(&'a SourceFile, &FoundLock)>, pairs: &str) {
+        let (file, lock) = found.unzip();
+        let (input, notices) = Input::new(lock.cloned(), pairs);
+        if !notices.is_empty() {
+            let place = found.map(|(file, lock)| format!("{}:{}: ", file.name, lock.line));
+            let messages: Vec<String> = notices.iter().map(Notice::message).collect();
+            return self.reject(place.unwrap_or_default() + &messages.join(" "));
+        }
+
+        let mut assessment = assess(&input.query);
+        assessment.current.check_stated_values(&input);
+        let mut report = Report::of(&assessment);
+        report.cite_sources(&input);
+        let current = &assessment.current;
+        let mut unconfirmed = Vec::new();
+        if !current.has_errors() {
+            for key in current.unconfirmed(input.guesses()).keys() {
+                let value = key.kind.print(input.query.lock.get(key));
+                unconfirmed.push(format!("{}={value}", key.name));
+            }
+        }
+        let denies_warnings = self.options.warnings == WarningPolicy::Deny;
+        let status =
+            if current.has_errors() || denies_warnings && current.problems().next().is_some() {
+                ScanStatus::Failed
+            } else if current.is_incomplete()
+                || !unconfirmed.is_empty()
+                || lock.is_some_and(|lock| current.may_be_invalid(lock.contested))
+            {
+                ScanStatus::Incomplete
+            } else {
+                ScanStatus::Passed
+            };
+        self.locks.push(CheckedLock { file, input, assessment, report, unconfirmed, status });
+    }
+
+    /// Rejects every `locksim:` comment that is not right above a modeled lock.
+    fn reject_stray_comments(&mut self) {
+        for file in self.files {
+            for line in &file.document.stray_comments {
+                self.reject(format!("{}:{line}: {STRAY_COMMENT}", file.name));
+            }
+        }
+    }
+
+    /// Checks the lock that logs the error message in `text`, or reports that there is no lock.
+    fn check_message(&mut self, text: &str) {
+        if let Some((_, rule)) = violated_rule(text) {
+            return self.reject(format!("{rule} For a fix, check the file that has your values."));
+        }
+        let known = look_up(text).filter(|result| result.is_certain);
+        if let Some(symptom) = known.as_ref().and_then(|result| result.matches.first()) {
+            let lock = symptom.apply_to(&CheckQuery::parse("").0).print();
+            return self.check_lock(None, &Input::merge_pairs(&lock, &self.options.pairs));
+        }
+
+        let names: Vec<&str> = LibrarySpec::all().map(|library| library.name).collect();
+        let hint = unsupported_tool(text).map_or_else(
+            || format!("We can read {} and Redis SET NX.", names.join(", ")),
+            |(tool, query)| format!("We do not model {tool}, but you can check the lease beneath it: locksim check '{query}' lease=… work=…"),
+        );
+        self.reject(format!("no lock found. {hint}"));
+    }
+}
