@@ -2,6 +2,7 @@
 
 use locksim_params::alias::canonical_key;
 use locksim_params::{KEYS, Key, Notice, Value, keyword_enum, schema};
+use serde::{Deserialize, Serialize};
 
 use crate::query::{ALLOW_KEY, CheckQuery, KeySet, Setting, default_lock, has_effect, keys_in};
 use crate::reader::{FoundLock, Reading};
@@ -19,6 +20,24 @@ keyword_enum! {
         Assumed = "assumed",
         /// The value is not known.
         Unknown = "unknown",
+    }
+}
+
+/// What the sources of a lock's settings add to its query. The two decide the lock's status.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+pub struct Provenance {
+    /// The settings whose values are guesses, which the user has not confirmed.
+    pub guesses: KeySet,
+    /// The settings that are unknown because another file may set them.
+    pub contested: KeySet,
+    /// Whether a stated duration differs from one in the user's files.
+    pub overrides_text: bool,
+}
+
+impl Provenance {
+    /// Returns the provenance of a query that was not read from a text.
+    pub fn of_query(query: &CheckQuery) -> Provenance {
+        Provenance { guesses: query.assumed, ..Provenance::default() }
     }
 }
 
@@ -208,8 +227,16 @@ impl Input {
         KEYS.iter().copied().filter(is_given).collect()
     }
 
-    /// Returns the settings whose values are guesses, which the user has not confirmed.
-    pub fn guesses(&self) -> KeySet {
+    /// Returns what a check needs to know about the sources of the settings.
+    pub fn provenance(&self) -> Provenance {
+        Provenance {
+            guesses: self.guesses(),
+            contested: self.found.as_ref().map(|lock| lock.contested).unwrap_or_default(),
+            overrides_text: !self.overridden_values().is_empty(),
+        }
+    }
+
+    fn guesses(&self) -> KeySet {
         let is_guess = |key: &&Key| match self.source(key) {
             ValueSource::Assumed => true,
             ValueSource::Read | ValueSource::Default => {

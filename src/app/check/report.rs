@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use leptos::either::Either;
 use leptos::prelude::*;
-use locksim_check::adviser::{Likelihood, PossibleCause, Severity};
+use locksim_check::adviser::{Likelihood, PossibleCause, RequirementStatusKind, Severity};
 use locksim_check::query::CheckQuery;
 use locksim_check::text::form::CheckForm;
 use locksim_check::text::{
@@ -264,15 +264,18 @@ fn Snippet(code: CodeSnippet) -> impl IntoView {
 #[component]
 fn RequirementsTable(rows: Vec<Row>, columns: &'static [&'static str]) -> impl IntoView {
     let span = columns.len() + 2;
-    let cell = |Cell { text, condition, is_met, run }| {
-        let mark = is_met.map(|is_met| {
-            let mark = if is_met { "✓\u{a0}" } else { "✕\u{a0}" };
-            let label = if is_met { "met:" } else { "not met:" };
-            view! { <span role="img" aria-label=label>{mark}</span> }
-        });
+    let cell = |Cell { text, condition, status, run }| {
+        let mark = match status {
+            Some(RequirementStatusKind::Met) => Some(("✓\u{a0}", "met:")),
+            Some(RequirementStatusKind::Missed) => Some(("✕\u{a0}", "not met:")),
+            Some(RequirementStatusKind::Accepted) => Some(("(✕)\u{a0}", "not met, but accepted:")),
+            Some(RequirementStatusKind::NotChecked) | None => None,
+        };
+        let mark =
+            mark.map(|(mark, label)| view! { <span role="img" aria-label=label>{mark}</span> });
         view! {
             <td>
-                <a href=run.map(|query| format!("./?{query}")) class:failing=is_met == Some(false)>{mark}{text}</a>
+                <a href=run.map(|query| format!("./?{query}")) class:failing=status == Some(RequirementStatusKind::Missed)>{mark}{text}</a>
                 {condition.map(|condition| view! { " " <small>{condition}</small> })}
             </td>
         }

@@ -265,16 +265,15 @@ fn likelihood(cause: SymptomCause, evaluation: &Evaluation) -> Likelihood {
 
     let query = &evaluation.query;
     let has = |id: &FindingId| evaluation.finding(*id).is_some();
+    let is_skipped = evaluation.skipped.iter().any(|(requirement, _)| requirement.key() == key);
     let is_blocked = query.symptom.map(effect) == Some(Effect::BlockedWaiter);
     match key {
         // Whether the holder tolerates a fault says nothing about how long it blocks others.
         Some(Pause | Outage) if is_blocked => Likelihood::Unknown,
-        _ if findings.iter().any(has) => Likelihood::Likely,
-        _ if evaluation.skipped.iter().any(|(requirement, _)| requirement.key() == key) => {
-            Likelihood::MissingInput
-        }
         // If the work alone outlasts the lease, the lock is lost with or without this fault.
-        Some(Pause | Outage) if has(&LeaseShorterThanWork) => Likelihood::Unknown,
+        Some(Pause | Outage) if has(&LeaseShorterThanWork) && !is_skipped => Likelihood::Unknown,
+        _ if findings.iter().any(has) => Likelihood::Likely,
+        _ if is_skipped => Likelihood::MissingInput,
         Some(Skew) if !query.lock.workload.is_scheduled() => Likelihood::MissingInput,
         Some(key) if query.is_applicable(key) && query.required_value(key).is_none() => {
             Likelihood::MissingInput

@@ -28,6 +28,8 @@ pub enum UncheckedReason {
     Unmodeled(Unmodeled),
     /// The requirement has no meaning for this lock.
     NotApplicable,
+    /// The library rejects the settings, so the program never starts.
+    InvalidSettings,
     /// The model cannot determine the limit.
     UnknownLimit,
 }

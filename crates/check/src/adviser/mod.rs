@@ -47,11 +47,12 @@ use locksim_params::{Params, Resolved, schema};
 use propose::propose;
 use requirement::RequiredValues;
 pub use requirement::{Measurement, Requirement, effective_settings, with_margin};
-pub use status::WarningPolicy;
+pub use status::{LockStatus, RequirementStatus, RequirementStatusKind, WarningPolicy};
 pub use tradeoff::{LeaseTradeoff, lease_tradeoffs};
 pub use tuning::{drift_tolerance, lease_to_hold_ratio};
 
 pub use crate::finding_id::{FindingId, Severity};
+use crate::input::Provenance;
 use crate::query::{CheckQuery, RequirementKey, Setting, changed_settings};
 
 /// The result of checking a lock.
@@ -80,8 +81,13 @@ pub struct Example {
 
 /// Checks the lock in `query` against its requirements, and looks for a fix and for advice.
 pub fn assess(query: &CheckQuery) -> Assessment {
+    assess_with_provenance(query, Provenance::of_query(query))
+}
+
+/// Assesses a lock whose settings may come from a text, as [`assess`] does for a query by itself.
+pub fn assess_with_provenance(query: &CheckQuery, provenance: Provenance) -> Assessment {
     let mut assessment = Assessment {
-        current: Evaluation::of(query),
+        current: Evaluation::with_provenance(query, provenance),
         proposed: None,
         conflict: None,
         advice: Vec::new(),
@@ -225,7 +231,8 @@ impl Assessment {
         fixed.assumed =
             changes.iter().fold(query.assumed, |keys, setting| keys.without(setting.key));
 
-        let proposed = Evaluation::of(&fixed);
+        let provenance = Provenance { guesses: fixed.assumed, ..current.provenance };
+        let proposed = Evaluation::with_provenance(&fixed, provenance);
         let is_new_error =
             |finding: &Finding| finding.is_error() && current.finding(finding.id).is_none();
         let helps = current.problems().any(|finding| proposed.finding(finding.id).is_none());

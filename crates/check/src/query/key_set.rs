@@ -3,9 +3,10 @@
 use std::marker::PhantomData;
 
 use locksim_params::{KEYS, Key, Keyword};
+use serde::{Deserialize, Serialize};
 
 /// A set of URL parameters that is as cheap to copy as the query that contains it.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct KeySet(u128);
 
 const _: () = assert!(KEYS.len() <= u128::BITS as usize);
@@ -18,6 +19,11 @@ impl KeySet {
     /// Returns whether `key` is in the set.
     pub fn contains(self, key: &Key) -> bool {
         self.0 & KeySet::bit(key) != 0
+    }
+
+    /// Returns whether the set has no key.
+    pub fn is_empty(self) -> bool {
+        self.0 == 0
     }
 
     /// Returns the set with `key` added.

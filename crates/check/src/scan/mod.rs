@@ -10,10 +10,10 @@ use locksim_params::library::LibrarySpec;
 use locksim_params::{Notice, schema};
 pub use sources::{Message, SourceFile, Sources};
 
-use crate::adviser::{Assessment, WarningPolicy, assess};
+use crate::adviser::{Assessment, LockStatus, WarningPolicy, assess_with_provenance};
 use crate::input::Input;
 use crate::query::{CheckQuery, Requirements, keys_in};
-use crate::reader::FoundLock;
+use crate::reader::{FoundLock, OtherLock};
 use crate::symptoms::symptom_info;
 use crate::text::Report;
 use crate::text::excerpt::STRAY_COMMENT;
@@ -23,6 +23,8 @@ use crate::text::lookup::{look_up, unsupported_tool, violated_rule};
 pub struct ScanOptions {
     /// The pairs, as a query string.
     pairs: String,
+    /// The same pairs, parsed.
+    stated: CheckQuery,
     warnings: WarningPolicy,
 }
 
@@ -36,9 +38,10 @@ impl ScanOptions {
         let is_malformed = |notice: &Notice| {
             matches!(notice, Notice::UnknownKey { .. } | Notice::InvalidValue { .. })
         };
-        match CheckQuery::parse(&pairs).1.into_iter().find(is_malformed) {
+        let (stated, notices) = CheckQuery::parse(&pairs);
+        match notices.into_iter().find(is_malformed) {
             Some(notice) => Err(Message::Error(notice.message())),
-            None => Ok(ScanOptions { pairs, warnings }),
+            None => Ok(ScanOptions { pairs, stated, warnings }),
         }
     }
 
@@ -81,9 +84,17 @@ pub struct CheckedLock<'a> {
     pub assessment: Assessment,
     /// The result in words.
     pub report: Report,
-    /// The guesses with which its requirements are met, as `key=value` pairs. Empty if it has errors.
-    pub unconfirmed: Vec<String>,
-    status: ScanStatus,
+    /// Whether the lock passes, under the scan's policy for warnings.
+    pub status: LockStatus,
+}
+
+impl CheckedLock<'_> {
+    /// Returns the `key=value` pairs that would confirm the guesses on which the lock's pass depends.
+    pub fn confirmations(&self) -> Vec<String> {
+        let lock = &self.input.query.lock;
+        let keys = self.report.unconfirmed.keys();
+        keys.map(|key| format!("{}={}", key.name, key.kind.print(lock.get(key)))).collect()
+    }
 }
 
 /// Everything that a scan has found.
@@ -105,7 +116,7 @@ impl<'a> ScanResult<'a> {
         let mut scan = ScanResult::new(options, &[], Vec::new());
         if options.names_lock() {
             scan.check_lock(None, &options.pairs);
-        } else if let Some(symptom) = CheckQuery::parse(&options.pairs).0.symptom {
+        } else if let Some(symptom) = options.stated.symptom {
             let query = CheckQuery::parse(symptom_info(symptom).lock_query).0;
             let lock = query.without_durations().print();
             scan.check_lock(None, &Input::merge_pairs(&lock, &options.pairs));
@@ -125,7 +136,7 @@ impl<'a> ScanResult<'a> {
         let files = &sources.files;
         let mut scan = ScanResult::new(options, files, messages);
         let locks = scan.select_locks();
-        scan.found_count = locks.len() + scan.unmodeled_count();
+        scan.found_count = locks.len() + scan.unmodeled_locks().count();
         scan.check_found_locks(&locks);
         scan.reject_stray_comments();
         if scan.found_count == 0 && !scan.has_error() {
@@ -136,27 +147,39 @@ impl<'a> ScanResult<'a> {
 
     /// Returns whether the scan passes.
     pub fn status(&self) -> ScanStatus {
-        let has_lock = |status| self.locks.iter().any(|lock| lock.status == status);
-        if has_lock(ScanStatus::Failed) {
-            return ScanStatus::Failed;
-        }
-
-        // The requirements on the command line may be meant for a lock that is not modeled.
-        let requirements = CheckQuery::parse(&self.options.pairs).0.requirements;
-        let has_unmodeled_target =
-            self.unmodeled_count() > 0 && requirements != Requirements::default();
+        let unmodeled = self.unmodeled_locks().map(|_| self.unmodeled_status());
+        let statuses: Vec<LockStatus> =
+            self.locks.iter().map(|lock| lock.status).chain(unmodeled).collect();
+        let is_open = |status: &LockStatus| {
+            matches!(status, LockStatus::Incomplete | LockStatus::Unconfirmed)
+        };
         let is_lookup = self.found_count == 0
             && self.locks.iter().any(|lock| lock.input.query.symptom.is_some());
-        let has_no_result = self.checked_count() == 0 && !is_lookup;
+        let has_result = statuses.contains(&LockStatus::Passed) || is_lookup;
 
-        if has_lock(ScanStatus::Incomplete)
-            || self.has_error()
-            || has_unmodeled_target
-            || has_no_result
-        {
+        if statuses.contains(&LockStatus::Failed) {
+            ScanStatus::Failed
+        } else if statuses.iter().any(is_open) || self.has_error() || !has_result {
             ScanStatus::Incomplete
         } else {
             ScanStatus::Passed
+        }
+    }
+
+    /// Returns the locks that are recognized but not modeled, each with its file.
+    pub fn unmodeled_locks(
+        &self,
+    ) -> impl Iterator<Item = (&'a SourceFile, &'a OtherLock)> + use<'a> {
+        self.files.iter().flat_map(|file| file.document.others.iter().map(move |lock| (file, lock)))
+    }
+
+    /// Returns the status of each lock that is not modeled. The requirements on the command line may
+    /// be meant for it.
+    pub fn unmodeled_status(&self) -> LockStatus {
+        if self.options.stated.requirements == Requirements::default() {
+            LockStatus::NotChecked
+        } else {
+            LockStatus::Incomplete
         }
     }
 
@@ -184,10 +207,6 @@ impl<'a> ScanResult<'a> {
         self.messages.iter().any(|message| matches!(message, Message::Error(_)))
     }
 
-    fn unmodeled_count(&self) -> usize {
-        self.files.iter().map(|file| file.document.others.len()).sum()
-    }
-
     fn checked_count(&self) -> usize {
         self.locks.iter().filter(|lock| lock.assessment.current.has_limit()).count()
     }
@@ -195,11 +214,10 @@ impl<'a> ScanResult<'a> {
     /// Returns the modeled locks in the files. If the pairs name a library or a service, the locks
     /// of any other are left out and reported as skipped.
     fn select_locks(&mut self) -> Vec<(&'a SourceFile, &'a FoundLock)> {
-        let stated = CheckQuery::parse(&self.options.pairs).0;
         let mut selected = Vec::new();
         for file in self.files {
             for lock in &file.document.locks {
-                if !self.options.names_lock() || lock.kind.describes(&stated.lock) {
+                if !self.options.names_lock() || lock.kind.describes(&self.options.stated.lock) {
                     selected.push((file, lock));
                 } else {
                     self.messages.push(Message::Skipped(format!(
@@ -252,31 +270,11 @@ impl<'a> ScanResult<'a> {
             return self.reject(place.unwrap_or_default() + &messages.join(" "));
         }
 
-        let mut assessment = assess(&input.query);
-        assessment.current.check_stated_values(&input);
+        let assessment = assess_with_provenance(&input.query, input.provenance());
+        let status = assessment.current.lock_status(self.options.warnings);
         let mut report = Report::of(&assessment);
         report.cite_sources(&input);
-        let current = &assessment.current;
-        let mut unconfirmed = Vec::new();
-        if !current.has_errors() {
-            for key in current.unconfirmed(input.guesses()).keys() {
-                let value = key.kind.print(input.query.lock.get(key));
-                unconfirmed.push(format!("{}={value}", key.name));
-            }
-        }
-        let denies_warnings = self.options.warnings == WarningPolicy::Deny;
-        let status =
-            if current.has_errors() || denies_warnings && current.problems().next().is_some() {
-                ScanStatus::Failed
-            } else if current.is_incomplete()
-                || !unconfirmed.is_empty()
-                || lock.is_some_and(|lock| current.may_be_invalid(lock.contested))
-            {
-                ScanStatus::Incomplete
-            } else {
-                ScanStatus::Passed
-            };
-        self.locks.push(CheckedLock { file, input, assessment, report, unconfirmed, status });
+        self.locks.push(CheckedLock { file, input, assessment, report, status });
     }
 
     /// Rejects every `locksim:` comment that is not right above a modeled lock.

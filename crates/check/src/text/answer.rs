@@ -15,7 +15,9 @@ use super::findings::{after_crash, describe_requirement};
 use super::table::rounded_limit;
 use super::tradeoffs::describe_lost_runs;
 use super::{LinkedText, Unchecked};
-use crate::adviser::{Evaluation, FindingId, Requirement, UncheckedReason};
+use crate::adviser::{
+    Evaluation, FindingId, LockStatus, Requirement, RequirementStatus, UncheckedReason,
+};
 use crate::query::{CheckQuery, RequirementKey, Setting};
 
 /// Returns the sentences that say where the lock breaks, each with its run if it has one.
@@ -151,45 +153,54 @@ pub fn is_prominent(evaluation: &Evaluation, requirement: Requirement) -> bool {
         )
 }
 
-/// Returns whether the user has stated requirements, and nothing speaks against any of them.
-pub fn meets_requirements(evaluation: &Evaluation) -> bool {
-    let stated = || evaluation.measurements.iter().filter(|entry| evaluation.is_stated(entry.0));
-    stated().next().is_some()
-        && stated().all(|(_, measurement)| !measurement.fails())
-        && evaluation.problems().next().is_none()
-        && !evaluation.is_incomplete()
+/// Returns whether the lock meets stated requirements, and nothing speaks against any of them.
+pub fn meets_requirements(evaluation: &Evaluation, status: LockStatus) -> bool {
+    let is_met = |(_, status)| matches!(status, RequirementStatus::Met { .. });
+    // A value that differs from the text is no weakness of the lock that was checked.
+    let has_weakness =
+        evaluation.problems().any(|finding| finding.id != FindingId::StatedValueDiffers);
+    matches!(status, LockStatus::Passed | LockStatus::Unconfirmed)
+        && evaluation.stated_statuses().next().is_some()
+        && evaluation.stated_statuses().all(is_met)
+        && !has_weakness
 }
 
-/// Names the stated requirements that are met, and those that are missed without a finding of their
-/// own, because it is allowed or follows from another.
+/// Returns the clause that says that the lock meets `requirement`, such as "outlasts 5 s of work".
+fn describe_met(evaluation: &Evaluation, requirement: Requirement) -> String {
+    let lock = &evaluation.query.lock;
+    let goal = describe_requirement(evaluation, requirement);
+    match requirement {
+        Requirement::Work if lock.once => format!("keeps runs apart for {goal}"),
+        Requirement::Work => format!("outlasts {goal}"),
+        Requirement::FailoverTime | Requirement::Attempts => format!("allows {goal}"),
+        Requirement::Pause | Requirement::Outage if lock.workload.is_scheduled() => {
+            format!("tolerates {goal} during a run")
+        }
+        _ => format!("tolerates {goal}"),
+    }
+}
+
+/// Names the stated requirements that are met or accepted. A missed one has a finding instead.
 pub fn requirement_results(evaluation: &Evaluation) -> Vec<String> {
     let mut met = Vec::new();
-    let mut missed = Vec::new();
-    for (requirement, measurement) in
-        evaluation.measurements.iter().filter(|entry| evaluation.is_stated(entry.0))
-    {
-        let goal = describe_requirement(evaluation, *requirement);
-        if !measurement.fails() {
-            met.push(match requirement {
-                Requirement::Work if evaluation.query.lock.once => {
-                    format!("keeps runs apart for {goal}")
-                }
-                Requirement::Work => format!("outlasts {goal}"),
-                Requirement::FailoverTime | Requirement::Attempts => format!("allows {goal}"),
-                Requirement::Pause | Requirement::Outage
-                    if evaluation.query.lock.workload.is_scheduled() =>
-                {
-                    format!("tolerates {goal} during a run")
-                }
-                _ => format!("tolerates {goal}"),
-            });
-        } else if evaluation.problems().all(|finding| finding.requirement != Some(*requirement)) {
-            missed.push(goal);
+    let mut accepted = Vec::new();
+    for (requirement, status) in evaluation.stated_statuses() {
+        match status {
+            RequirementStatus::Met { .. } => met.push(describe_met(evaluation, requirement)),
+            RequirementStatus::Accepted => {
+                accepted.push(describe_requirement(evaluation, requirement));
+            }
+            RequirementStatus::Missed { .. } | RequirementStatus::NotChecked(_) => {}
         }
     }
 
+    let subject = if evaluation.unconfirmed().is_empty() {
+        "The lock"
+    } else {
+        "If the unconfirmed values are right, the lock"
+    };
     let mut sentences = Vec::new();
-    for (start, parts) in [("The lock", &met), ("Missed:", &missed)] {
+    for (start, parts) in [(subject, &met), ("Not met, but accepted with allow:", &accepted)] {
         if !parts.is_empty() {
             sentences.push(format!("{start} {}.", join_with_and(parts)));
         }
@@ -265,6 +276,7 @@ fn unchecked_entry(
         | UncheckedReason::TimerAlignment
         | UncheckedReason::PeriodKeyExpiry
         | UncheckedReason::RenewalEndsHold
+        | UncheckedReason::InvalidSettings
         | UncheckedReason::UnknownLimit => None,
     };
     Unchecked {
@@ -318,6 +330,7 @@ pub fn describe_reason(reason: UncheckedReason, query: &CheckQuery) -> String {
         UncheckedReason::TimerAlignment => "the job recovers in time if the timers of all instances stay close together, but not if they drift apart",
         UncheckedReason::PeriodKeyExpiry => "the lock of onOneServer() expires after an hour, which is not modeled",
         UncheckedReason::RenewalEndsHold => "with usingDbTime(), the renewal after half of lockAtMostFor ends lockAtLeastFor, which is not modeled",
+        UncheckedReason::InvalidSettings => "the library rejects these settings",
         UncheckedReason::UnknownLimit => "the model cannot determine the limit for these settings",
         UncheckedReason::NotApplicable => match query.lock.workload {
             WorkloadKind::Leader => "that does not apply to a leader",

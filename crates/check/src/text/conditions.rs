@@ -158,7 +158,7 @@ fn assumed_settings(evaluation: &Evaluation) -> Option<String> {
     let clauses: Vec<String> = keys.iter().copied().map(describe).collect();
     let names: Vec<String> = keys.iter().map(|key| format!("{}=…", key.name)).collect();
     let names = join_with_and(&names);
-    let open = if evaluation.is_incomplete() {
+    let open = if evaluation.has_open_requirement() {
         format!(" Until you state {names}, a missed requirement counts as not checked.")
     } else {
         format!(" If not, state {names} yourself.")

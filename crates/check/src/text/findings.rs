@@ -213,7 +213,11 @@ impl Context<'_> {
             ),
             FindingId::LockNeverExpires => wording(
                 "after a crash, your lock is stuck forever",
-                "The lock never expires, and a crashed client cannot release it. Give it an expiry that outlasts your work.",
+                if self.lock.profile().is_pooled() {
+                    "The pool keeps the connection that holds the lock open after its client has crashed."
+                } else {
+                    "The lock never expires, and a crashed client cannot release it. Give it an expiry that outlasts your work."
+                },
             ),
             FindingId::SplitBrain => self.split_brain(),
             FindingId::StatedValueDiffers => wording(
@@ -451,7 +455,13 @@ impl Context<'_> {
             .measurement(requirement)
             .and_then(|measurement| measurement.outage_mode);
         let condition = mode.map(|mode| format!(" {}", outage_condition(mode))).unwrap_or_default();
+        let fault = if requirement == Requirement::Outage { "outage" } else { "pause" };
         let explanation = match self.limit(requirement) {
+            LimitValue::Impossible if self.limit(Requirement::Pause) == LimitValue::Impossible => {
+                format!(
+                    "Your settings tolerate no {fault} at all, because they fail even without one."
+                )
+            }
             LimitValue::Finite(limit) if round_down(limit) > Duration::ZERO => format!(
                 "In the worst case, your settings tolerate only {}{condition}.{}",
                 self.tolerance(requirement),
@@ -459,7 +469,6 @@ impl Context<'_> {
                 if self.params.max_session.is_some() { self.session_cap() } else { String::new() }
             ),
             LimitValue::Unknown => {
-                let fault = if requirement == Requirement::Outage { "outage" } else { "pause" };
                 format!(
                     "The model cannot determine the longest {fault} that your settings tolerate."
                 )

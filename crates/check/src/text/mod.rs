@@ -30,8 +30,12 @@ pub use recommendations::ConstantUsage;
 use serde::{Deserialize, Serialize};
 pub use table::{Cell, Row};
 
-use crate::adviser::{Assessment, Evaluation, FindingId, PossibleCause, Severity, possible_causes};
+use crate::adviser::{
+    Assessment, Evaluation, FindingId, LockStatus, PossibleCause, Severity, WarningPolicy,
+    possible_causes,
+};
 use crate::input::Input;
+use crate::query::KeySet;
 
 /// New durations and counts that are safe by themselves.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -98,6 +102,10 @@ impl CodeSnippet {
 /// The checker's full report.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Report {
+    /// Whether the lock passes if warnings are allowed.
+    pub status: LockStatus,
+    /// The guessed settings without which the requirements are not known to be met.
+    pub unconfirmed: KeySet,
     /// The findings about the current settings, starting with the worst.
     pub findings: Vec<FindingText>,
     /// Where the lock breaks, each sentence with its run.
@@ -147,7 +155,8 @@ impl Report {
     pub fn of(assessment: &Assessment) -> Report {
         let current = &assessment.current;
         let limits = answer::limits(current);
-        let is_met = answer::meets_requirements(current);
+        let status = current.lock_status(WarningPolicy::Allow);
+        let is_met = answer::meets_requirements(current, status);
         let figures = figures(assessment, &limits, is_met);
         let drawn = figures.first().and_then(|figure| Some(Query::parse(figure.query.as_ref()?).0));
 
@@ -166,6 +175,8 @@ impl Report {
             current.findings.iter().map(|finding| FindingText::of(finding, current)).collect();
 
         Report {
+            status,
+            unconfirmed: current.unconfirmed(),
             limits,
             results: answer::requirement_results(current),
             is_met,

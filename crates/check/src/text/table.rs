@@ -9,7 +9,10 @@ use locksim_view::Resource;
 use locksim_view::text::limits::{format_exact_nowrap, outage_condition, round_down, round_up};
 use serde::{Deserialize, Serialize};
 
-use crate::adviser::{Assessment, Evaluation, FindingId, Measurement, Requirement};
+use crate::adviser::{
+    Assessment, Evaluation, FindingId, Measurement, Requirement, RequirementStatus,
+    RequirementStatusKind,
+};
 use crate::query::RequirementKey;
 
 /// The table row for one requirement.
@@ -33,8 +36,8 @@ pub struct Cell {
     pub text: String,
     /// The form of outage to which the duration applies, such as "if requests hang".
     pub condition: Option<String>,
-    /// Whether the result meets the requirement, or `None` if nothing is required.
-    pub is_met: Option<bool>,
+    /// The status of the requirement, or `None` if nothing is required.
+    pub status: Option<RequirementStatusKind>,
     /// The query string of a run that demonstrates the result, or `None` if that run cannot be
     /// expressed as a URL.
     pub run: Option<String>,
@@ -43,7 +46,7 @@ pub struct Cell {
 impl Cell {
     fn new(measurement: &Measurement, text: String) -> Cell {
         let run = measurement.witness().as_ref().map(Resolved::print_minimal);
-        Cell { text, condition: None, is_met: measurement.is_met, run }
+        Cell { text, condition: None, status: None, run }
     }
 }
 
@@ -92,12 +95,13 @@ fn requirement_row(
     let cell = |evaluation: &Evaluation| match evaluation.measurement(requirement) {
         Some(measurement) => {
             let mut cell = Cell::new(measurement, format_limit(requirement, measurement));
+            cell.status = evaluation.status(requirement).map(RequirementStatus::kind);
             if measurement.limit.duration.finite().is_some() {
                 cell.condition = measurement.outage_mode.map(|mode| outage_condition(mode).into());
             }
             cell
         }
-        None => Cell { text: "unknown".into(), condition: None, is_met: None, run: None },
+        None => Cell { text: "unknown".into(), condition: None, status: None, run: None },
     };
     Row {
         name: name.into(),
@@ -215,8 +219,7 @@ fn protection_row(assessment: &Assessment) -> Option<Row> {
     let cell = |evaluation: &Evaluation| {
         let protection = evaluation.protection?;
         let text = if protection.fails() { "possible" } else { "ruled out" };
-        // This is a risk, which the user has not ruled out with a requirement.
-        Some(Cell { is_met: None, ..Cell::new(&protection, text.into()) })
+        Some(Cell::new(&protection, text.into()))
     };
     let note = assessment
         .current

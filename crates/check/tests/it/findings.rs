@@ -215,9 +215,7 @@ fn proposed_values_are_practical() {
 fn diagnosis_of_text(text: &str, pairs: &str) -> Evaluation {
     let lock = read(text).expect("the text is short").locks.remove(0);
     let input = Input::new(Some(lock), pairs).0;
-    let mut diagnosis = Evaluation::of(&input.query);
-    diagnosis.check_stated_values(&input);
-    diagnosis
+    Evaluation::with_provenance(&input.query, input.provenance())
 }
 
 #[test]
@@ -289,7 +287,7 @@ fn retries_of_using_are_reported_once_they_can_consume_the_lease() {
 fn allowed_error_does_not_make_its_requirement_met() {
     assert_report_contains(
         "library=client-go&outage=30&allow=outage-not-tolerated",
-        &["Missed: an outage of 30 s.", r#""fix":null"#],
+        &["Not met, but accepted with allow: an outage of 30 s.", r#""fix":null"#],
     );
 }
 

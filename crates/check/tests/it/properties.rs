@@ -274,7 +274,7 @@ fn every_stated_requirement_is_reported_as_met_missed_or_not_checked() {
                     Some(measurement) => {
                         current.problems().any(|finding| finding.requirement == Some(requirement))
                             || report.results.iter().any(|text| {
-                                text.starts_with("Missed") == measurement.fails()
+                                text.starts_with("Not met") == measurement.fails()
                                     && measurement.required.is_some_and(|value| {
                                         text.contains(&format_exact_nowrap(value))
                                     })
@@ -377,7 +377,7 @@ fn removing_requirement_never_adds_error() {
             requirements: query.requirements.with(key, None),
             ..query
         });
-        // An error that merely follows from another is left out, so compare the limits instead.
+        // A missed requirement can have another finding if it is not stated, so compare the limits.
         let failed_before =
             |requirement| before.measurement(requirement).is_some_and(|it| it.fails());
         let mut errors = after.findings.iter().filter(|it| it.is_error());

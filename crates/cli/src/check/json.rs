@@ -1,6 +1,6 @@
 //! The JSON output of `locksim check`. `docs/command-line.md` documents its keys.
 
-use locksim_check::adviser::{Assessment, Evaluation, Measurement};
+use locksim_check::adviser::{Assessment, Evaluation, Measurement, Requirement, RequirementStatus};
 use locksim_check::input::{Input, ValueSource};
 use locksim_check::query::Setting;
 use locksim_check::scan::{CheckedLock, ScanResult};
@@ -11,26 +11,25 @@ use serde_json::{Map, Value, json};
 
 /// Returns one line for each lock, whether it was checked or not.
 pub fn format(scan: &ScanResult) -> String {
-    let others = scan.files.iter().flat_map(|file| {
-        file.document.others.iter().map(|other| {
-            json!({
-                "file": file.name,
-                "line": other.line,
-                "library": null,
-                "settings": {},
-                "findings": [],
-                "not_checked": [format!("{}. {NOT_MODELED}", other.description)],
-                "changes": [],
-                "proposed": null,
-                "run": null,
-            })
+    let others = scan.unmodeled_locks().map(|(file, other)| {
+        json!({
+            "file": file.name,
+            "line": other.line,
+            "library": null,
+            "status": scan.unmodeled_status(),
+            "settings": {},
+            "findings": [],
+            "not_checked": [format!("{}. {NOT_MODELED}", other.description)],
+            "changes": [],
+            "proposed": null,
+            "run": null,
         })
     });
     scan.locks.iter().map(format_lock).chain(others).map(|lock| lock.to_string() + "\n").collect()
 }
 
 fn format_lock(lock: &CheckedLock) -> Value {
-    let CheckedLock { file, input, assessment, report, unconfirmed, .. } = lock;
+    let CheckedLock { file, input, assessment, report, status } = lock;
     let fixed = assessment.after_fix();
     let usable = match &assessment.proposed {
         Some(proposed) => Some(proposed.query),
@@ -53,6 +52,7 @@ fn format_lock(lock: &CheckedLock) -> Value {
         "file": file.map(|file| &file.name),
         "line": input.found.as_ref().map(|lock| lock.line),
         "library": input.query.lock.library().map(|library| library.id.keyword()),
+        "status": status,
         "settings": settings(input),
         "query": input.query.print(),
         "headline": report.headline(),
@@ -60,7 +60,7 @@ fn format_lock(lock: &CheckedLock) -> Value {
         "findings": report.findings.iter().map(finding).collect::<Vec<_>>(),
         "not_checked": report.unchecked.iter().map(|entry| &entry.text).collect::<Vec<_>>(),
         "missing": report.unchecked.iter().flat_map(|entry| &entry.key).collect::<Vec<_>>(),
-        "unconfirmed": unconfirmed,
+        "unconfirmed": lock.confirmations(),
         "requirements": requirements(assessment),
         "changes": assessment.changes().into_iter().map(change).collect::<Vec<_>>(),
         "proposed": usable.map(|query| query.print()),
@@ -110,18 +110,27 @@ fn requirements(assessment: &Assessment) -> Map<String, Value> {
     let current = &assessment.current;
     let fixed = assessment.proposed.as_ref();
     let mut requirements = Map::new();
-    for &(requirement, _) in &current.measurements {
+    for &requirement in Requirement::ALL {
+        let status = current.status(requirement);
         let measured = |evaluation: &Evaluation| evaluation.measurement(requirement).map(limit);
-        let entry = json!({ "now": measured(current), "proposed": fixed.and_then(measured) });
-        requirements.insert(requirement.keyword().into(), entry);
-    }
-    for (requirement, reason) in &current.skipped {
-        let entry = json!({ "not_checked": describe_reason(*reason, &current.query) });
+        let mut entry = match measured(current) {
+            Some(now) => json!({ "now": now, "proposed": fixed.and_then(measured) }),
+            None if status.is_some() => json!({}),
+            None => continue,
+        };
+
+        let guesses = status.iter().flat_map(|status| status.guesses().keys());
+        entry["status"] = json!(status.map(RequirementStatus::kind));
+        entry["guesses"] = guesses.map(|key| key.name).collect();
+        if let Some(RequirementStatus::NotChecked(reason)) = status {
+            entry["not_checked"] = describe_reason(reason, &current.query).into();
+        }
         requirements.insert(requirement.keyword().into(), entry);
     }
     if let Some(now) = &current.protection {
         let proposed = fixed.and_then(|evaluation| evaluation.protection.as_ref()).map(limit);
-        let entry = json!({ "now": limit(now), "proposed": proposed });
+        let entry =
+            json!({ "now": limit(now), "proposed": proposed, "status": null, "guesses": [] });
         requirements.insert("protection".into(), entry);
     }
     requirements

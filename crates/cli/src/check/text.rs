@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use annotate_snippets::{AnnotationKind, Group, Level, Renderer, Snippet};
-use locksim_check::adviser::{Evaluation, Finding, PossibleCause, Severity};
+use locksim_check::adviser::{Evaluation, Finding, PossibleCause, RequirementStatusKind, Severity};
 use locksim_check::input::ValueSource;
 use locksim_check::query::{RequirementKey, Setting};
 use locksim_check::reader::{COMMENT_MARKER, Reading};
@@ -22,7 +22,7 @@ use locksim_view::text::join_with_and;
 
 /// Returns the whole output of a scan.
 pub fn format(scan: &ScanResult, is_verbose: bool) -> String {
-    let mut output = format_locks(&scan.locks, scan.files, is_verbose);
+    let mut output = format_locks(scan, is_verbose);
     for part in [scan.summary(), confirmation(&scan.locks)].into_iter().flatten() {
         output = format!("{}\n\n{part}", output.trim_end());
     }
@@ -31,7 +31,8 @@ pub fn format(scan: &ScanResult, is_verbose: bool) -> String {
 
 /// Returns the output for all locks, which ends with what they share: one line of notes for each
 /// library, and the scope of the check.
-fn format_locks(locks: &[CheckedLock], files: &[SourceFile], is_verbose: bool) -> String {
+fn format_locks(scan: &ScanResult, is_verbose: bool) -> String {
+    let locks = &scan.locks;
     let mut notes: BTreeMap<String, BTreeSet<&str>> = BTreeMap::new();
     if !is_verbose {
         for lock in locks {
@@ -41,10 +42,8 @@ fn format_locks(locks: &[CheckedLock], files: &[SourceFile], is_verbose: bool) -
         }
     }
 
-    let others = files.iter().flat_map(|file| {
-        file.document.others.iter().map(|other| {
-            format!("{}:{}: {}\n  {NOT_MODELED}", file.name, other.line, other.description)
-        })
+    let others = scan.unmodeled_locks().map(|(file, other)| {
+        format!("{}:{}: {}\n  {NOT_MODELED}", file.name, other.line, other.description)
     });
     let mut shared = SharedConditions { locks, numbered: Vec::new() };
     let sections: Vec<String> =
@@ -64,17 +63,22 @@ fn format_locks(locks: &[CheckedLock], files: &[SourceFile], is_verbose: bool) -
 
 /// Says what to state so that the requirements depend on no guess, if any do.
 fn confirmation(locks: &[CheckedLock]) -> Option<String> {
-    let open = locks.iter().filter(|lock| !lock.unconfirmed.is_empty());
+    let open = locks.iter().filter(|lock| !lock.report.unconfirmed.is_empty());
     // A pair on the command line would fill that setting for every lock.
     let (how, lines): (_, Vec<String>) = if locks.len() == 1 {
-        ("add to the command", open.map(|lock| lock.unconfirmed.join(" ")).collect())
+        ("add to the command", open.map(|lock| lock.confirmations().join(" ")).collect())
     } else {
         let comment = |lock: &CheckedLock| {
             let (file, found) = lock.file.zip(lock.input.found.as_ref())?;
             let start = comment_start(file).map(|start| format!("{start} {COMMENT_MARKER}"));
             let start =
                 start.unwrap_or("JSON has no comments, so check this file alone with".into());
-            Some(format!("{}:{}: {start} {}", file.name, found.line, lock.unconfirmed.join(" ")))
+            Some(format!(
+                "{}:{}: {start} {}",
+                file.name,
+                found.line,
+                lock.confirmations().join(" ")
+            ))
         };
         ("add a comment above each lock", open.filter_map(comment).collect())
     };
@@ -418,10 +422,11 @@ fn format_row(name: &str, required: &str, cells: &[String]) -> String {
 
 /// Returns the text of a cell, with whether it meets the requirement and under which condition.
 fn format_cell(cell: &Cell) -> String {
-    let status = match cell.is_met {
-        Some(true) => "met: ",
-        Some(false) => "missed: ",
-        None => "",
+    let status = match cell.status {
+        Some(RequirementStatusKind::Met) => "met: ",
+        Some(RequirementStatusKind::Missed) => "missed: ",
+        Some(RequirementStatusKind::Accepted) => "accepted: ",
+        Some(RequirementStatusKind::NotChecked) | None => "",
     };
     let mut text = [status, &cell.text].concat();
     if let Some(condition) = &cell.condition {

@@ -1,0 +1,110 @@
+//! Measures a lock against each requirement, or finds the reason why that is not possible.
+
+use locksim_model::limits::LimitValue;
+use locksim_model::{Duration, JobTrigger};
+use locksim_params::library::LibraryId;
+use locksim_params::library::syntax::Unmodeled;
+use locksim_params::ranges;
+
+use super::Evaluation;
+use crate::adviser::coverage::{UncheckedReason, skip_reason};
+use crate::adviser::requirement::{Measurement, RequiredValues, Requirement};
+use crate::adviser::tuning::{covered_hold, lease_to_hold_ratio};
+
+/// The lifetime of the lock of `onOneServer()` (`CacheSchedulingMutex`).
+const LARAVEL_PERIOD_KEY: Duration = Duration::from_secs(3_600);
+
+impl Evaluation {
+    /// Adds `requirement` to `measurements` or to `skipped`, if it applies or is stated.
+    pub(super) fn measure(&mut self, requirement: Requirement) {
+        let query = &self.query;
+        let applies = requirement.key().map_or_else(
+            || requirement.applies_to(query.run().setup()),
+            |key| query.is_applicable(key),
+        );
+        let result = match skip_reason(query, requirement) {
+            _ if !applies && !self.is_stated(requirement) => return,
+            Some(reason) => Err(reason),
+            None if applies => self.try_measure(requirement),
+            None => Err(UncheckedReason::NotApplicable),
+        };
+        match result {
+            Ok(measurement) => self.measurements.push((requirement, measurement)),
+            Err(reason) => {
+                self.skipped.push((requirement, reason));
+                self.required = self.required.waiving(requirement);
+            }
+        }
+    }
+
+    fn try_measure(&self, requirement: Requirement) -> Result<Measurement, UncheckedReason> {
+        let query = &self.query;
+        let lock = query.run();
+        let required = self.required;
+        let measurement = required.measure(requirement, &lock);
+
+        let depends_on_work = || {
+            // Work that ends before the first renewal tolerates more.
+            let brief = RequiredValues { work: Some(Duration::ZERO), ..required };
+            if query.lacks_work() && lock.setup().profile().expires() {
+                !measurement.fails()
+            } else {
+                measurement.fails() && !brief.measure(requirement, &lock).fails()
+            }
+        };
+        let is_fault = matches!(requirement, Requirement::Pause | Requirement::Outage);
+        let may_be_job =
+            query.unmodeled.contains(Unmodeled::Scheduler) && !query.lock.workload.repeats();
+        let has_expiring_key = query.lock.library == Some(LibraryId::Laravel) && query.lock.once;
+        let outlasts_real_hold = || {
+            lease_to_hold_ratio(&lock) > 1
+                && required
+                    .measure(requirement, &lock.edit(|params| params.hold = covered_hold(&lock)))
+                    .fails()
+        };
+
+        if measurement.limit.duration == LimitValue::Unknown
+            && !required.is_refuted(requirement, &lock)
+        {
+            Err(UncheckedReason::UnknownLimit)
+        } else if requirement == Requirement::Skew
+            && has_expiring_key
+            && required.late_start() >= Some(LARAVEL_PERIOD_KEY)
+        {
+            Err(UncheckedReason::PeriodKeyExpiry)
+        } else if requirement == Requirement::Skew && !measurement.fails() && outlasts_real_hold() {
+            Err(UncheckedReason::RenewalEndsHold)
+        } else if requirement == Requirement::FailoverTime
+            && measurement.fails()
+            && self.recovers_on_schedule(&measurement)
+        {
+            Err(UncheckedReason::TimerAlignment)
+        } else if requirement == Requirement::FailoverTime && may_be_job && !measurement.fails() {
+            Err(UncheckedReason::Unmodeled(Unmodeled::Scheduler))
+        } else if is_fault && required.work.is_none() && depends_on_work() {
+            Err(UncheckedReason::UnknownWork)
+        } else {
+            Ok(measurement)
+        }
+    }
+
+    /// Returns whether a cron job's first scheduled run after its lease is soon enough. The limit
+    /// itself also allows for an instance that is almost a period late.
+    pub(in crate::adviser) fn recovers_on_schedule(&self, failover: &Measurement) -> bool {
+        let run = failover.base.setup();
+        let is_aligned = run.workload.trigger() == Some(JobTrigger::Cron) && !run.has_renewals();
+        if !is_aligned {
+            return false;
+        }
+        let Some(period) = run.workload.period() else { return false };
+        let Some(worst) = failover.limit.duration.finite() else { return false };
+        // The longest period also stands for a weekly or monthly schedule.
+        if period >= *ranges::EVERY.end() {
+            return false;
+        }
+
+        let skew = self.required.skew.unwrap_or_default();
+        let recovery = (worst.saturating_sub(period) + skew).round_up(period) + skew;
+        failover.required.is_some_and(|required| recovery <= required)
+    }
+}

@@ -1,0 +1,206 @@
+//! Turns statuses and measurements into findings.
+
+use locksim_model::Duration;
+use locksim_model::limits::LimitValue;
+use locksim_model::protocol::ReleaseMode;
+use locksim_params::library::syntax::Unmodeled;
+use locksim_params::{Value, schema};
+use locksim_view::Resource;
+
+use super::Evaluation;
+use crate::adviser::coverage::skip_reason;
+use crate::adviser::evidence::{Evidence, failing_run};
+use crate::adviser::finding::Finding;
+use crate::adviser::requirement::{RequiredValues, Requirement};
+use crate::adviser::risks::risks;
+use crate::adviser::status::RequirementStatus;
+use crate::adviser::tuning::outlasts_release;
+use crate::finding_id::{FindingId, Severity};
+use crate::query::{CheckQuery, KeySet, RequirementKey, Store, differs_from_default};
+
+/// The time for which a crashed holder can block the lock without a warning.
+const SLOW_FAILOVER: Duration = Duration::from_secs(3_600);
+
+impl Evaluation {
+    /// Returns the findings that the user has not allowed, starting with the worst.
+    pub(super) fn report(&self) -> Vec<Finding> {
+        let query = &self.query;
+        let mut findings = self.errors();
+        if self.can_simulate() {
+            findings.extend(self.warnings());
+            findings.extend(risks(query, self.required));
+        } else {
+            findings.extend(findings_without_run(query));
+        }
+        if self.provenance.overrides_text {
+            findings.push(Finding::new(FindingId::StatedValueDiffers, None));
+        }
+
+        findings.retain(|finding| !query.allowed.contains(finding.id));
+        findings.sort_by_key(|finding| (finding.severity, finding.id as usize));
+        findings
+    }
+
+    /// Returns one finding for each missed requirement, and those for the causes that none names.
+    fn errors(&self) -> Vec<Finding> {
+        let lock = self.query.run();
+        let error = |id, requirement, guesses: KeySet, required| Finding {
+            id,
+            severity: if guesses.is_empty() { Severity::Error } else { Severity::Warning },
+            requirement: Some(requirement),
+            evidence: failing_run(requirement, &lock, required),
+        };
+
+        let mut errors = Vec::new();
+        for &(requirement, status) in &self.statuses {
+            if let RequirementStatus::Missed { guesses } = status {
+                errors.push(error(self.error_id(requirement), requirement, guesses, self.required));
+            }
+        }
+
+        // Without a limit on the work, as for a leader, only the pause tolerance shows this failure.
+        let pause = Requirement::Pause;
+        let has_unnamed_cause = self.is_stated(pause)
+            && self.has_value(pause, LimitValue::Impossible)
+            && !self.fails(Requirement::Work);
+        if has_unnamed_cause {
+            let id = self.cause_of_loss_without_fault();
+            let faultless = RequiredValues { pause: None, ..self.required };
+            let cause = error(id, pause, self.guesses_if_missed(pause), faultless);
+            errors.push(Finding { requirement: None, ..cause });
+        }
+
+        if self.has_zero_timeout() && !self.fails(Requirement::LibraryRules) {
+            errors.push(Finding::new(FindingId::InvalidSettings, None));
+        }
+        errors
+    }
+
+    fn has_zero_timeout(&self) -> bool {
+        self.query.unmodeled.contains(Unmodeled::ZeroTimeout)
+    }
+
+    /// Returns the warnings and notes that follow from the measurements.
+    fn warnings(&self) -> Vec<Finding> {
+        let lock = self.query.run();
+        let required = self.required;
+        let about = |id, requirement, required| Finding {
+            requirement: Some(requirement),
+            ..Finding::new(id, failing_run(requirement, &lock, required))
+        };
+
+        let mut warnings = Vec::new();
+        let strict = self.without_allowed_faults();
+        let misses_nothing = !self.measurements.iter().any(|(_, measurement)| measurement.fails());
+        if misses_nothing
+            && !self.has_zero_timeout()
+            && let Some(tight) = strict.first_without_margin(&lock)
+        {
+            warnings.push(about(FindingId::LowMargin, tight, strict.with_margin()));
+        }
+        if let Some(finding) = self.missing_protection() {
+            warnings.push(finding);
+        }
+        if self.is_failover_slow() {
+            warnings.push(about(FindingId::SlowFailover, Requirement::FailoverTime, required));
+        }
+
+        let is_in_time =
+            self.measurement(Requirement::Partition).is_some_and(|overlap| !overlap.fails());
+        let is_late = is_in_time && self.limit(Requirement::Partition) != Some(Duration::ZERO);
+        if is_late {
+            warnings.push(about(FindingId::LateStepDown, Requirement::Partition, required));
+        }
+        let has_slow_release = is_in_time
+            && self.query.unmodeled.contains(Unmodeled::OwnClient)
+            && !outlasts_release(&lock);
+        if has_slow_release {
+            warnings.push(Finding::new(FindingId::SlowRelease, None));
+        }
+
+        if self.can_wait_consume_lease() {
+            warnings.push(Finding::new(FindingId::WaitConsumesLease, None));
+        }
+        warnings
+    }
+
+    /// Returns the required values without the faults that the user allows to cost the lock, and
+    /// that therefore need no margin.
+    fn without_allowed_faults(&self) -> RequiredValues {
+        let is_allowed = |fault: &Requirement| {
+            self.is_stated(*fault) && self.query.allowed.contains(self.error_id(*fault))
+        };
+        let faults = [Requirement::Pause, Requirement::Outage].into_iter();
+        faults.filter(is_allowed).fold(self.required, RequiredValues::waiving)
+    }
+
+    /// Returns whether a crash blocks the lock for over an hour and for several runs of a job,
+    /// although the user has not chosen that: it is the default, or far more than the work needs.
+    fn is_failover_slow(&self) -> bool {
+        let required = self.required;
+        let period =
+            required.longest_gap.or(self.query.run().setup().workload.period()).unwrap_or_default();
+        let blocked =
+            self.limit(Requirement::FailoverTime).unwrap_or_default().saturating_sub(period);
+        let is_chosen = match required.work {
+            Some(work) => blocked < work * 4,
+            None => differs_from_default(&self.query.lock, &schema::LEASE),
+        };
+        required.failover_time.is_none()
+            && !is_chosen
+            && blocked > SLOW_FAILOVER.max(period * 2) * 101 / 100
+    }
+
+    fn missing_protection(&self) -> Option<Finding> {
+        let protection = self.protection?;
+        let requirements = self.query.requirements;
+        let id = match requirements.protects? {
+            Resource::Data if requirements.store == Some(Store::Row) => FindingId::LockNotNeeded,
+            _ if !protection.fails() => return None,
+            Resource::Data | Resource::Work => FindingId::UnfencedWrites,
+            Resource::Effect => FindingId::NotIdempotent,
+        };
+        Some(Finding::new(id, Some(Evidence::of(&protection.base, protection.limit.witness))))
+    }
+
+    /// Returns whether the library counts a wait against the lease, and the longest wait leaves too
+    /// little of it for the stated pause.
+    fn can_wait_consume_lease(&self) -> bool {
+        let query = &self.query;
+        let wait = query.lock.tries.map(|tries| query.lock.retry * u64::from(tries - 1));
+        let pause = query.required_value(RequirementKey::Pause).unwrap_or_default();
+        query.counts_wait_against_lease()
+            && [&schema::TRIES, &schema::RETRY]
+                .iter()
+                .all(|key| !query.lacks(key) && !query.assumed.contains(key))
+            && wait.is_none_or(|wait| !wait.is_zero() && wait + pause >= query.lock.lease)
+    }
+}
+
+/// Returns the findings that are certain although the lock cannot be simulated.
+fn findings_without_run(query: &CheckQuery) -> impl Iterator<Item = Finding> {
+    let lock = &query.lock;
+    let is_naive =
+        lock.release == ReleaseMode::Naive && differs_from_default(lock, &schema::RELEASE);
+    // ShedLock accepts no lease that is shorter than the hold.
+    let blocks_next_run = || {
+        let query = query.with_value(&schema::LEASE, Value::Duration(lock.lease.max(lock.hold)));
+        Requirement::Period.applies_to(query.run().setup())
+            && skip_reason(&query, Requirement::Period).is_none()
+            && RequiredValues::of(&query).measure(Requirement::Period, &query.run()).fails()
+    };
+
+    let lacks_lease = query.lacks(&schema::LEASE);
+    let findings = [
+        (FindingId::UncheckedRelease, is_naive),
+        (
+            FindingId::RenewalTooSlow,
+            lacks_lease && query.unmodeled.contains(Unmodeled::ShortWatchdog),
+        ),
+        (
+            FindingId::HoldLongerThanPeriod,
+            lacks_lease && lock.profile().enforces_min_hold() && blocks_next_run(),
+        ),
+    ];
+    findings.into_iter().filter(|(_, is_found)| *is_found).map(|(id, _)| Finding::new(id, None))
+}
