@@ -32,6 +32,8 @@ keyword_enum! {
         LockNeverExpires = "lock-never-expires",
         /// A waiter whose session has expired acquires the lock anyway.
         StaleCandidate = "stale-candidate",
+        /// An instance of a cron job waits for the lock, and then repeats the run.
+        WaiterRepeatsJob = "waiter-repeats-job",
         /// The minimum hold blocks the next scheduled run.
         HoldLongerThanPeriod = "hold-longer-than-period",
         /// The stated scheduler skew or pause makes a job run twice.
@@ -104,6 +106,7 @@ impl FindingId {
             | RenewalTooSlow
             | LockNeverExpires
             | StaleCandidate
+            | WaiterRepeatsJob
             | HoldLongerThanPeriod
             | SkewNotTolerated
             | PauseNotTolerated
@@ -143,6 +146,7 @@ impl FindingId {
             }
             FindingId::AcquireTimeoutTooShort
             | FindingId::WaiterGivesUp
+            | FindingId::WaiterRepeatsJob
             | FindingId::WaitConsumesLease => {
                 vec![&schema::MAX_WAIT, &schema::TRIES]
             }

@@ -1,5 +1,6 @@
 //! A query together with the source of each of its settings.
 
+use locksim_model::Duration;
 use locksim_params::alias::canonical_key;
 use locksim_params::{KEYS, Key, Notice, Value, keyword_enum, schema};
 use serde::{Deserialize, Serialize};
@@ -32,12 +33,19 @@ pub struct Provenance {
     pub contested: KeySet,
     /// Whether a stated duration differs from one in the user's files.
     pub overrides_text: bool,
+    /// The text's time limit for acquiring the lock in milliseconds, if a query cannot hold it.
+    pub(crate) long_wait_ms: Option<u64>,
 }
 
 impl Provenance {
     /// Returns the provenance of a query that was not read from a text.
     pub fn of_query(query: &CheckQuery) -> Provenance {
         Provenance { guesses: query.assumed, ..Provenance::default() }
+    }
+
+    /// Returns the text's time limit for acquiring the lock, if a query cannot hold it.
+    pub fn long_wait(self) -> Option<Duration> {
+        self.long_wait_ms.map(Duration::from_millis)
     }
 }
 
@@ -229,7 +237,9 @@ impl Input {
 
     /// Returns what a check needs to know about the sources of the settings.
     pub fn provenance(&self) -> Provenance {
+        let long_wait = self.reading(&schema::MAX_WAIT).and_then(|reading| reading.unsupported);
         Provenance {
+            long_wait_ms: long_wait.map(Duration::as_millis),
             guesses: self.guesses(),
             contested: self.found.as_ref().map(|lock| lock.contested).unwrap_or_default(),
             overrides_text: !self.overridden_values().is_empty(),

@@ -3,7 +3,8 @@
 
 use locksim_model::protocol::{ReleaseMode, RenewMode};
 use locksim_model::{Duration, JobTrigger, ReleaseTiming, StorageCheckKind};
-use locksim_params::{Key, Params, PoolMode, RenewalChoice, ShutdownMode, schema};
+use locksim_params::library::syntax::Unmodeled;
+use locksim_params::{Key, Params, PoolMode, RenewalChoice, ShutdownMode, Value, schema};
 use locksim_view::Resource;
 
 use super::requirement::RequiredValues;
@@ -64,6 +65,7 @@ impl Advice {
                 let aborting = Params { abort_on_lease_loss: true, ..lock };
                 Some(Advice { key: &schema::ABORT, query: query.with_settings(aborting) })
             }
+            FindingId::WaiterRepeatsJob => Some(Advice::single_attempt(query)),
             FindingId::SkewNotTolerated | FindingId::JobCanRepeat => {
                 Advice::against_repetition(query)
             }
@@ -81,6 +83,13 @@ impl Advice {
             return None;
         }
         Some(Advice { key: &schema::POOL, query: CheckQuery { lock, ..*query } })
+    }
+
+    /// Returns the advice to skip a run if another instance holds the lock.
+    fn single_attempt(query: &CheckQuery) -> Advice {
+        let mut query = query.with_value(&schema::MAX_WAIT, Value::Duration(Duration::ZERO));
+        query.unmodeled = query.unmodeled.without(Unmodeled::BlockingJob);
+        Advice { key: &schema::MAX_WAIT, query }
     }
 
     fn against_repetition(query: &CheckQuery) -> Option<Advice> {

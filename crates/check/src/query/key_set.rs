@@ -76,6 +76,12 @@ impl<T: Keyword> KeywordSet<T> {
         KeywordSet(bits, PhantomData)
     }
 
+    /// Returns the set with `member` removed.
+    #[must_use]
+    pub fn without(self, member: T) -> Self {
+        KeywordSet(self.0 & !Self::bit(member), PhantomData)
+    }
+
     /// Returns the members in the order of their declaration.
     pub fn iter(self) -> impl Iterator<Item = T> {
         let all = T::KEYWORDS.iter().copied().filter_map(T::from_keyword);

@@ -2,54 +2,13 @@
 
 use std::fmt;
 
-use locksim_params::library::syntax::Dialect;
-
+use super::comment::{Comment, Comments};
 use super::lock::{FoundLock, LockKind};
-use super::scan::{MAX_LOCKS, Scan, has_word};
-use super::source::{Kind, LexerRules, Source, file_dialect};
+use super::other_locks::{OtherLock, other_locks};
+use super::scan::{MAX_LOCKS, Scan};
 
 /// The longest text that is read, in bytes.
 pub const MAX_TEXT_LEN: usize = 1 << 20;
-
-/// The word that starts a comment with the requirements of the next lock.
-pub const COMMENT_MARKER: &str = "locksim:";
-
-/// The locks that are recognized but not modeled. Each row has the name of a call, lowercase code
-/// that the text must contain too, and a description.
-const OTHER_LOCKS: &[[&str; 3]] = &[
-    ["lock", "cache::lock(", "Laravel’s Cache::lock()"],
-    ["withoutOverlapping", "cache", "Laravel’s Cache::withoutOverlapping()"],
-    ["WithoutOverlapping", "", "Laravel’s WithoutOverlapping middleware"],
-    ["onOneServer", "", "onOneServer() without withoutOverlapping(), whose runs can overlap"],
-    ["InterProcessSemaphoreMutex", "", "Curator’s InterProcessSemaphoreMutex"],
-    ["InterProcessReadWriteLock", "", "Curator’s InterProcessReadWriteLock"],
-    ["LeaderSelector", "curator", "Curator’s LeaderSelector"],
-    ["RedissonMultiLock", "", "Redisson’s MultiLock"],
-    ["RedissonRedLock", "", "Redisson’s RedLock"],
-    [".lockAndGetToken", "redisson", "Redisson’s lockAndGetToken()"],
-    [".tryLockAndGetToken", "redisson", "Redisson’s tryLockAndGetToken()"],
-    [".obtain", "lockregistry", "Spring Integration’s LockRegistry"],
-    [".getLock", "hazelcast", "A Hazelcast lock"],
-    [".acquireLock", "dynamodblockclient", "A DynamoDB lock"],
-    [".Obtain", "redislock", "bsm/redislock"],
-    [".LockOpts", "consul", "A Consul lock"],
-    [".LockKey", "consul", "A Consul lock"],
-    ["redis_lock.Lock", "", "python-redis-lock"],
-    ["Lock", "redis.lockimport", "redis-py’s Lock constructor"],
-    ["Redlock", "fromredlockimport", "A Redlock client for Python"],
-    ["zk.Lock", "kazoo", "A Kazoo lock"],
-    [".SetArgs", "mode:\"nx\"", "SET NX through SetArgs"],
-    [".setnx", "lock", "SETNX with a separate expiry"],
-];
-
-/// The SQL functions that take a lock.
-const SQL_LOCKS: [&str; 5] = [
-    "pg_advisory_lock",
-    "pg_try_advisory_lock",
-    "pg_advisory_xact_lock",
-    "pg_try_advisory_xact_lock",
-    "GET_LOCK",
-];
 
 /// The reason that a text cannot be read at all.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -79,17 +38,26 @@ pub struct Document {
     pub locks: Vec<FoundLock>,
     /// The locks that are not modeled, in the order of the text.
     pub others: Vec<OtherLock>,
-    /// The lines of the `locksim:` comments that are not right above one of the `locks`.
-    pub stray_comments: Vec<usize>,
+    /// The `locksim:` comments that none of the `locks` can use, in the order of the text.
+    pub stray_comments: Vec<StrayComment>,
 }
 
-/// A lock that is recognized but not modeled.
+/// A `locksim:` comment, or a near miss of one, that no lock can use.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct OtherLock {
-    /// What the lock is, such as "A Hazelcast lock".
-    pub description: &'static str,
-    /// The line on which it is taken, from 1.
+pub struct StrayComment {
+    /// The line, from 1.
     pub line: usize,
+    /// Why it cannot be used.
+    pub reason: StrayReason,
+}
+
+/// The reason that no lock can use a comment.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum StrayReason {
+    /// It is not right above a lock that is modeled.
+    NoLock,
+    /// It is not written as a comment with nothing but pairs.
+    NearMiss,
 }
 
 /// Returns the locks in `text`.
@@ -117,92 +85,62 @@ pub fn read(text: &str) -> Result<Document, ReadError> {
         )
     });
     locks.dedup_by_key(|lock| lock.span.start);
+
     let mut document =
         Document { others: other_locks(text, &locks), locks, stray_comments: Vec::new() };
-    if text.contains(COMMENT_MARKER) {
-        let lines: Vec<&str> = text.lines().collect();
-        (1..=lines.len()).for_each(|number| document.attach_comment(number, &lines));
-    }
+    document.attach_comments(text);
     Ok(document)
 }
 
-impl Document {
-    fn attach_comment(&mut self, number: usize, lines: &[&str]) {
-        const MAX_DISTANCE: usize = 8;
-        let is_comment = |(before, _): &(&str, &str)| {
-            ["//", "#", "*"].iter().any(|start| before.trim_end().ends_with(start))
-        };
-        let Some((_, pairs)) = lines[number - 1].split_once(COMMENT_MARKER).filter(is_comment)
-        else {
-            return;
-        };
-        let next = self.locks.iter_mut().find(|lock| number <= *lock.lines.end());
-        // The comment may be meant for a lock that was not recognized.
-        let next = next.filter(|lock| {
-            let between = lines.get(number..lock.lines.start() - 1).unwrap_or_default();
-            between.len() <= MAX_DISTANCE
-                && between
-                    .iter()
-                    .all(|line| !line.trim().is_empty() && !line.trim_end().ends_with('}'))
-        });
-        match next.filter(|lock| {
-            !self.others.iter().any(|other| (number..lock.line).contains(&other.line))
-        }) {
-            Some(lock) => {
-                lock.comment.extend(
-                    pairs
-                        .trim_end()
-                        .trim_end_matches("*/")
-                        .split_whitespace()
-                        .flat_map(|pair| ["&", pair]),
-                );
-                lock.is_ambiguous = false;
-            }
-            None => self.stray_comments.push(number),
+/// Returns whether `part`, a piece of a text that is too long to read, has a lock. The piece may
+/// begin within a string or a comment, so those that span several lines are read as code.
+pub fn has_lock(part: &str) -> bool {
+    let delimiters = ["\"\"\"", "'''", "`", "/*"];
+    let code = delimiters.iter().fold(part.to_string(), |text, sign| text.replace(sign, " "));
+    match read(&code) {
+        Ok(Document { locks, others, .. }) => {
+            !others.is_empty() || locks.iter().any(|lock| !lock.is_ambiguous)
         }
+        Err(ReadError::TooLong | ReadError::TooManyLocks) => true,
     }
 }
 
-fn other_locks(text: &str, known: &[FoundLock]) -> Vec<OtherLock> {
-    let source = std::cell::LazyCell::new(|| {
-        Source::new(
-            text,
-            LexerRules { dialect: file_dialect(text).unwrap_or(Dialect::Php), has_flags: false },
-        )
-    });
-    let mut others = Vec::new();
-    for &[call, evidence, description] in OTHER_LOCKS {
-        if text.contains(&[call, "("].concat()) && source.mentions(&[evidence]) {
-            let is_read = |at: usize| {
-                known.iter().any(|lock| {
-                    lock.span == source.bytes(&(at..at + 1))
-                        || lock.readings.iter().any(|reading| reading.line == source.line(at))
-                })
-            };
-            let is_method = |at: usize| {
-                !call.contains('.') && source.before(at, 1) == "."
-                    || source.before(at, 1) == "function"
-            };
-            let names = source.calls(call).take(MAX_LOCKS).map(|call| call.tokens.start);
-            others.extend(
-                names
-                    .filter(|at| !is_read(*at) && !is_method(*at))
-                    .map(|at| OtherLock { description, line: source.line(at) }),
-            );
+impl Document {
+    /// Gives each comment in `text` to its lock, and records those that have none.
+    fn attach_comments(&mut self, text: &str) {
+        let Comments { found, near_misses } = Comments::of(text);
+        let lines = std::cell::LazyCell::new(|| text.lines().collect::<Vec<&str>>());
+        for Comment { line, pairs } in found {
+            match self.lock_below(line, &lines) {
+                Some(lock) => {
+                    lock.comment += &pairs;
+                    lock.is_ambiguous = false;
+                }
+                None => {
+                    self.stray_comments.push(StrayComment { line, reason: StrayReason::NoLock })
+                }
+            }
         }
+
+        for line in near_misses {
+            self.stray_comments.push(StrayComment { line, reason: StrayReason::NearMiss });
+        }
+        self.stray_comments.sort_by_key(|comment| comment.line);
     }
-    for description in SQL_LOCKS.into_iter().filter(|function| has_word(text, function)) {
-        let call = [description, "("].concat();
-        let is_call =
-            |at: &usize| source.kind(*at) == Some(Kind::Text) && source.at(*at).contains(&call);
-        others.extend(
-            source
-                .all()
-                .filter(is_call)
-                .take(MAX_LOCKS)
-                .map(|at| OtherLock { description, line: source.line(at) }),
-        );
+
+    /// Returns the lock that the comment on line `number` of `lines` is right above, or within.
+    fn lock_below(&mut self, number: usize, lines: &[&str]) -> Option<&mut FoundLock> {
+        const MAX_DISTANCE: usize = 8;
+        let lock = self.locks.iter_mut().find(|lock| number <= *lock.lines.end())?;
+
+        // The comment may be meant for a lock that was not recognized, or is not modeled.
+        let between = lines.get(number..lock.lines.start() - 1).unwrap_or_default();
+        let is_gap = |line: &&str| line.trim().is_empty() || line.trim_end().ends_with('}');
+        let has_other_lock =
+            self.others.iter().any(|other| (number..lock.line).contains(&other.line));
+        if between.len() > MAX_DISTANCE || between.iter().any(is_gap) || has_other_lock {
+            return None;
+        }
+        Some(lock)
     }
-    others.sort_by_key(|other| other.line);
-    others
 }

@@ -129,6 +129,8 @@ pub struct Reading {
     pub fallback: Option<String>,
     /// The option's duration, if the model does not support it.
     pub unsupported: Option<Duration>,
+    /// The seconds that a bare 1 stands for in the option, if it is a duration whose unit is known.
+    pub unit: Option<f64>,
     /// For an irregular schedule, whose value is its shortest gap, the longest one.
     pub longest_gap: Option<Duration>,
     /// What the model lacks for the option or its value. A stated value replaces that too.
@@ -158,6 +160,7 @@ impl Reading {
             is_flag_default: false,
             fallback: None,
             unsupported: None,
+            unit: None,
             longest_gap: None,
             adds: None,
             remark: String::new(),
@@ -205,9 +208,11 @@ impl FoundLock {
 
     /// Returns what the model lacks for this lock, unless a setting in `except` replaces it.
     fn unmodeled_features(&self, except: KeySet) -> KeywordSet<Unmodeled> {
-        // A stated workload says whether the scheduler in the text runs this lock.
-        let is_open = |feature: &Unmodeled| {
-            *feature != Unmodeled::Scheduler || !except.contains(&schema::WORKLOAD)
+        let is_open = |feature: &Unmodeled| match feature {
+            // A stated workload says whether the scheduler in the text runs this lock.
+            Unmodeled::Scheduler => !except.contains(&schema::WORKLOAD),
+            Unmodeled::BlockingJob => !except.contains(&schema::MAX_WAIT),
+            _ => true,
         };
         let kept = self
             .readings

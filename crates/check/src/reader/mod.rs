@@ -13,19 +13,23 @@
 //! assert_eq!(locks[0].query().print(), "library=redis-py&lease=120&retry=unknown");
 //! ```
 
+mod comment;
 mod constants;
 mod document;
 mod edit;
 mod evaluate;
 mod lock;
+mod other_locks;
 mod scan;
 mod shared;
 mod sites;
 mod source;
 mod values;
 
-pub use document::{COMMENT_MARKER, Document, MAX_TEXT_LEN, OtherLock, ReadError, read};
+pub use comment::{COMMENT_MARKER, has_comment};
+pub use document::{Document, MAX_TEXT_LEN, ReadError, StrayComment, StrayReason, has_lock, read};
 pub use edit::{Edit, Hunk, edit, fragment};
 pub use lock::{FoundLock, LockKind, Reading, Role};
+pub use other_locks::OtherLock;
 pub use scan::MAX_LOCKS;
 pub(crate) use shared::{SharedOption, shared_options};

@@ -9,7 +9,7 @@ use super::evaluate::evaluate;
 use super::lock::{FoundLock, LockKind, Reading, Role};
 use super::sites::{LockSite, Occurrence, declarations, find_locks, find_options};
 use super::source::{Kind, LexerRules, Source, file_dialect};
-use super::values::{OptionValue, interpret};
+use super::values::{OptionValue, bare_unit, interpret};
 use crate::query::{KeySet, KeywordSet};
 
 /// The largest number of locks in one text.
@@ -274,8 +274,10 @@ impl<'a> Scan<'a> {
         let option = occurrence.option;
         let line = self.source.line(occurrence.tokens.start);
         let span = self.source.bytes(&occurrence.tokens);
+        let unit = bare_unit(&self.source, occurrence);
         let unknown = |key, remark: &str| Reading {
             key,
+            unit,
             remark: remark.into(),
             ..Reading::unknown(option, line, span.clone())
         };

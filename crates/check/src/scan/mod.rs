@@ -13,10 +13,10 @@ pub use sources::{Message, SourceFile, Sources};
 use crate::adviser::{Assessment, LockStatus, WarningPolicy, assess_with_provenance};
 use crate::input::Input;
 use crate::query::{CheckQuery, Requirements, keys_in};
-use crate::reader::{FoundLock, OtherLock};
+use crate::reader::{FoundLock, OtherLock, StrayComment};
 use crate::symptoms::symptom_info;
 use crate::text::Report;
-use crate::text::excerpt::STRAY_COMMENT;
+use crate::text::excerpt::describe_stray_comment;
 use crate::text::lookup::{look_up, unsupported_tool, violated_rule};
 
 /// The settings and requirements on the command line, which apply to all locks of a scan.
@@ -258,6 +258,27 @@ impl<'a> ScanResult<'a> {
                 key.name
             )));
         }
+        self.notify_of_overridden_requirements();
+    }
+
+    /// Adds a notice for each requirement on the command line that some lock's comment replaces.
+    fn notify_of_overridden_requirements(&mut self) {
+        for pair in self.options.stated.requirements.pairs() {
+            let mut places = self.locks.iter().filter_map(|lock| {
+                let is_used = lock.input.query.requirements.pairs().any(|own| own == pair);
+                let (file, found) = lock.file.zip(lock.input.found.as_ref())?;
+                if is_used { None } else { Some(format!("{}:{}", file.name, found.line)) }
+            });
+            let Some(first) = places.next() else { continue };
+            let others = match places.count() {
+                0 => String::new(),
+                1 => " and 1 other lock".into(),
+                count => format!(" and {count} other locks"),
+            };
+            self.messages.push(Message::Notice(format!(
+                "{pair} was not used for {first}{others}. With several locks, a comment takes precedence over the command line."
+            )));
+        }
     }
 
     /// Checks the lock that was `found` in a file, or else the one that `pairs` describe.
@@ -277,11 +298,11 @@ impl<'a> ScanResult<'a> {
         self.locks.push(CheckedLock { file, input, assessment, report, status });
     }
 
-    /// Rejects every `locksim:` comment that is not right above a modeled lock.
+    /// Rejects every `locksim:` comment that no lock can use.
     fn reject_stray_comments(&mut self) {
         for file in self.files {
-            for line in &file.document.stray_comments {
-                self.reject(format!("{}:{line}: {STRAY_COMMENT}", file.name));
+            for &StrayComment { line, reason } in &file.document.stray_comments {
+                self.reject(format!("{}:{line}: {}", file.name, describe_stray_comment(reason)));
             }
         }
     }

@@ -70,12 +70,6 @@ impl SourceFile {
         self.document != Document::default() || !self.shared_options.is_empty()
     }
 
-    /// Returns whether the file has a `locksim:` comment.
-    pub fn has_comment(&self) -> bool {
-        let Document { locks, stray_comments, .. } = &self.document;
-        !stray_comments.is_empty() || locks.iter().any(|lock| !lock.comment.is_empty())
-    }
-
     /// Removes the calls that may not be locks, and returns a notice for each. A text that was piped
     /// or pasted keeps them, because it is known to have a lock.
     pub(super) fn drop_ambiguous_locks(&mut self) -> Vec<Message> {

@@ -4,16 +4,13 @@ use std::ops::Range;
 
 use super::form::format_setting_for_prose;
 use crate::query::Setting;
-use crate::reader::{Document, FoundLock, Reading};
+use crate::reader::{Document, FoundLock, Reading, StrayReason};
 
 /// The number of bytes that are shown on either side of a setting, and of the setting itself.
 const CONTEXT_LEN: usize = 90;
 
 /// The answer for a lock that is recognized but not modeled.
 pub const NOT_MODELED: &str = "Not checked, because this lock is not modeled.";
-
-/// The message for a `locksim:` comment without a lock.
-pub const STRAY_COMMENT: &str = "This comment is not right above a lock that can be checked.";
 
 /// A text to try the checker with.
 pub struct Example {
@@ -68,6 +65,16 @@ pub enum Mark {
     Unknown,
 }
 
+/// Says why no lock can use a `locksim:` comment.
+pub fn describe_stray_comment(reason: StrayReason) -> &'static str {
+    match reason {
+        StrayReason::NoLock => "This comment is not right above a lock that can be checked.",
+        StrayReason::NearMiss => {
+            "This line seems to be meant for the checker, but cannot be used. Write it right above the lock, as a line comment with `locksim:` and nothing but key=value pairs."
+        }
+    }
+}
+
 /// Says which locks were found. Returns an empty string if there are none.
 pub fn describe_found(document: &Document) -> String {
     const MAX_LISTED: usize = 5;
@@ -81,11 +88,9 @@ pub fn describe_found(document: &Document) -> String {
         .iter()
         .take(MAX_LISTED)
         .map(|other| format!("Line {}: {}. {NOT_MODELED}", other.line, other.description));
-    let comments = document
-        .stray_comments
-        .iter()
-        .take(MAX_LISTED)
-        .map(|line| format!("Line {line}: {STRAY_COMMENT}"));
+    let comments = document.stray_comments.iter().take(MAX_LISTED).map(|comment| {
+        format!("Line {}: {}", comment.line, describe_stray_comment(comment.reason))
+    });
     modeled.into_iter().chain(others).chain(comments).collect::<Vec<String>>().join(" ")
 }
 

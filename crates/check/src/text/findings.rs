@@ -13,7 +13,9 @@ use locksim_view::text::{backend_name, capitalize, service_text};
 use serde::{Deserialize, Serialize};
 
 use super::changes::{describe_values, setting_name};
-use crate::adviser::{Evaluation, Finding, FindingId, Requirement, Severity, effective_settings};
+use crate::adviser::{
+    Evaluation, Finding, FindingId, JobWait, Requirement, Severity, effective_settings,
+};
 use crate::input::Input;
 use crate::query::{CheckQuery, Setting, changed_settings};
 use crate::reader::Reading;
@@ -228,6 +230,7 @@ impl Context<'_> {
                 "a candidate whose session has expired can become a second holder",
                 "When its turn comes, it does not check that its own key still exists, so it acts alongside the next candidate. Check the session after waiting, unless you already do.",
             ),
+            FindingId::WaiterRepeatsJob => self.waiting_job(),
             FindingId::HoldLongerThanPeriod => wording(
                 "your minimum hold blocks the next run",
                 format!(
@@ -434,6 +437,45 @@ impl Context<'_> {
         };
         format!(
             "It learns too late, or never, that {cause}. Stop the work on a local timer, or add a check in storage."
+        )
+    }
+
+    fn waiting_job(&self) -> Wording {
+        let Evaluation { query, provenance, .. } = self.evaluation;
+        let name = setting_name(&Setting::of(&schema::MAX_WAIT, &query.lock));
+        let waits = match JobWait::of(query, *provenance) {
+            Some(JobWait::Limited(wait)) if query.requirements.work.is_none() => format!(
+                "It waits for up to {}, so it repeats every run that is shorter.",
+                format_exact_nowrap(wait)
+            ),
+            Some(JobWait::Limited(wait)) => format!(
+                "It waits for up to {}, which is long enough to acquire the lock after the first instance.",
+                format_exact_nowrap(wait)
+            ),
+            Some(JobWait::Unlimited) => {
+                "It waits without a time limit, so every instance runs the job in turn.".into()
+            }
+            Some(JobWait::Unknown) | None => format!(
+                "It does if {name} outlasts a run, and that value is unknown. State it with max-wait=…."
+            ),
+        };
+
+        let is_certain = self.finding.is_error();
+        let summary = if is_certain {
+            "another instance waits for the lock, and then runs your job again"
+        } else {
+            "another instance may wait for the lock, and then run your job again"
+        };
+        let release = if !is_certain && query.unmodeled.contains(Unmodeled::NoRelease) {
+            " The text does not show whether the first instance releases the lock."
+        } else {
+            ""
+        };
+        wording(
+            summary,
+            format!(
+                "{waits}{release} That takes no fault. If a second run only wastes work, state protects=work."
+            ),
         )
     }
 

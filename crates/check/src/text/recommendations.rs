@@ -10,13 +10,13 @@ use locksim_view::text::limits::{format_exact_nowrap, round_down, round_up};
 use locksim_view::text::service_text;
 
 use super::answer::unchecked;
-use super::changes::{describe_values, remedy_title};
+use super::changes::{describe_values, remedy_title, setting_name};
 use super::findings::{FindingText, describe_requirement};
 use super::recipes::storage_advice;
 use super::tradeoffs::{describe_gain, describe_tradeoffs};
 use super::{AdviceText, CodeSnippet, FixText};
 use crate::adviser::{
-    Advice, Assessment, Conflict, Evaluation, FindingId, Requirement, lease_to_hold_ratio,
+    Advice, Assessment, Conflict, Evaluation, FindingId, Requirement, Severity, lease_to_hold_ratio,
 };
 use crate::input::Input;
 use crate::query::{CheckQuery, Setting, changed_settings, keys_in};
@@ -95,11 +95,8 @@ impl FixText {
         }
         let edit = if changes_other_file { None } else { edit };
         let Some(edit) = edit else {
-            // The title has seconds, which would be a thousand times too few.
-            let fields = changes.iter().filter_map(|setting| setting.field);
-            let units = fields.filter(|field| field.unit == Unit::Millis).map(|field| {
-                format!("In milliseconds, {} is {}.", field.name, field.print(&proposed))
-            });
+            let units =
+                changes.iter().filter_map(|setting| value_in_own_unit(setting, &proposed, input));
             return FixText { code: Vec::new(), notes: units.chain(self.notes).collect(), ..self };
         };
         let hunks = edit.hunks.into_iter().map(|hunk| CodeSnippet {
@@ -114,11 +111,45 @@ impl FixText {
     }
 }
 
+/// Gives the new value of `setting` in the unit in which the user's code takes it, unless the fix's
+/// title already leaves no doubt about that.
+fn value_in_own_unit(setting: &Setting, proposed: &Params, input: &Input) -> Option<String> {
+    const UNITS: [(&str, f64); 7] = [
+        ("nanoseconds", 1e-9),
+        ("microseconds", 1e-6),
+        ("milliseconds", 1e-3),
+        ("seconds", 1.0),
+        ("minutes", 60.0),
+        ("hours", 3_600.0),
+        ("days", 86_400.0),
+    ];
+    let own_unit = input.reading(setting.key).and_then(|reading| reading.unit);
+    let size = match setting.field.map(|field| field.unit) {
+        Some(Unit::Millis) => own_unit.unwrap_or(1e-3),
+        // A bare number in Go counts nanoseconds, but nobody writes a duration that way.
+        None => own_unit.filter(|size| *size > 1e-9 && *size != 1.0)?,
+        Some(_) => return None,
+    };
+    let (unit, _) = UNITS.into_iter().find(|(_, known)| *known == size)?;
+
+    let name = setting_name(setting);
+    let millis = setting.value(proposed).duration()?.as_millis();
+    let count = millis as f64 / 1e3 / size;
+    Some(if (count - count.round()).abs() < 1e-3 {
+        format!("In {unit}, {name} is {}.", count.round())
+    } else if millis % 1_000 == 0 {
+        format!("Change the unit from {unit} to seconds, in which {name} is {}.", millis / 1_000)
+    } else {
+        format!("Change the unit from {unit} to milliseconds, in which {name} is {millis}.")
+    })
+}
+
 /// Says how a fix falls short, and what can no longer be checked after it. Neither is a cost.
 fn left_open(current: &Evaluation, proposed: &Evaluation) -> Vec<String> {
     let late =
         proposed.finding(FindingId::LateStepDown).filter(|late| current.finding(late.id).is_none());
-    let remaining = proposed.finding(FindingId::LowMargin).into_iter().chain(late);
+    let errors = proposed.problems().filter(|finding| finding.id.severity() == Severity::Error);
+    let remaining = errors.chain(proposed.finding(FindingId::LowMargin)).chain(late);
     let before = unchecked(current);
     let open = unchecked(proposed).into_iter().filter(|entry| !before.contains(entry));
     remaining
@@ -154,6 +185,9 @@ fn notes_on_change(key: &'static Key, lock: &Params) -> Vec<String> {
         }
         name::RENEW_THRESHOLD => {
             Some("Pass it to this using() call. On the client, it would apply to all locks.")
+        }
+        name::MAX_WAIT if lock.max_wait == Some(Duration::ZERO) => {
+            Some("Make a single attempt to acquire it, with a wait time of 0.")
         }
         name::ONCE => Some("An instance whose timer fires late then skips the job."),
         name::SHUTDOWN => {
@@ -258,6 +292,7 @@ impl AdviceText {
                 values(),
                 if lease_to_hold_ratio(&advice.query.run()) > 1 { "twice " } else { "" }
             ),
+            name::MAX_WAIT => "Skip the run if another instance holds the lock.".into(),
             name::HOLD | name::DEADLINE => format!("In your own code, set {}.", values()),
             name::POOL if lock.pool == PoolMode::Transaction => {
                 let name = service_text(lock.service).connection().transaction_lock;

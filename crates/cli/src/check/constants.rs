@@ -6,7 +6,8 @@ use std::path::{Path, PathBuf, absolute};
 use locksim_check::scan::SourceFile;
 use locksim_check::text::ConstantUsage;
 
-use super::files::{read_text, source_paths};
+use super::files::read_text;
+use super::walk::file_paths;
 
 /// Searches the files beside `file`, and the files and directories in `arguments`, for a use of its
 /// `constant`.
@@ -29,7 +30,7 @@ pub fn usage_of(constant: &str, file: &SourceFile, arguments: &[&Path]) -> Const
 
     let siblings = folder.read_dir().into_iter().flatten().flatten().map(|entry| entry.path());
     let scanned =
-        arguments.iter().filter(|path| path.exists()).flat_map(|root| source_paths(root).flatten());
+        arguments.iter().filter(|path| path.exists()).flat_map(|root| file_paths(root).flatten());
     if siblings.chain(scanned).filter_map(|path| absolute(path).ok()).any(uses_constant) {
         ConstantUsage::Shared
     } else if extension == "go" || arguments.iter().any(|path| path.is_dir()) {

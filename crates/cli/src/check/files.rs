@@ -2,35 +2,30 @@
 
 use std::fs::File;
 use std::io::{self, Read};
-use std::path::{MAIN_SEPARATOR, Path, PathBuf, absolute};
+use std::path::{MAIN_SEPARATOR, Path, absolute};
 
-use ignore::WalkBuilder;
-use ignore::gitignore::{Gitignore, GitignoreBuilder};
-use locksim_check::reader::{COMMENT_MARKER, MAX_TEXT_LEN};
+use ignore::gitignore::Gitignore;
+use locksim_check::reader::{MAX_TEXT_LEN, ReadError, has_comment, has_lock};
 use locksim_check::scan::{Message, SourceFile, Sources};
 
-/// The extensions of the files that are read in a directory. A file that is named is always read.
-const EXTENSIONS: &[&str] = &[
-    "cjs", "go", "groovy", "j2", "java", "js", "json", "jsx", "kt", "mjs", "mts", "php", "py",
-    "scala", "service", "sh", "tmpl", "tpl", "ts", "tsx", "yaml", "yml",
-];
+use super::stream::any_window;
+use super::text::escape;
+use super::walk::{FileKind, file_paths, skipped_paths};
 
-/// The directories that hold other people's code.
-const DEPENDENCIES: &[&str] = &["node_modules", "site-packages", "vendor"];
+/// The reason that a file cannot be scanned.
+enum FileError {
+    Unreadable(io::Error),
+    OverLimit(ReadError),
+}
 
-/// The tests and the build output that a scan skips, in the syntax of `.gitignore`.
-const SKIPPED: &[&str] = &[
-    "test/",
-    "tests/",
-    "__tests__/",
-    "testdata/",
-    "target/",
-    "dist/",
-    "*_test.go",
-    "test_*.py",
-    "*.test.*",
-    "*.spec.*",
-];
+impl FileError {
+    fn describe(&self, name: &str) -> String {
+        match self {
+            FileError::Unreadable(error) => format!("cannot read {name}: {error}."),
+            FileError::OverLimit(error) => format!("{name}: {error}"),
+        }
+    }
+}
 
 /// Reads stdin for `-`, each file, and the files with locks or their options in each directory.
 /// Below a directory, it skips the paths that match one of the `excluded` globs.
@@ -42,17 +37,18 @@ pub fn read(arguments: &[&Path], excluded: &[String]) -> Sources {
     };
 
     for &argument in arguments {
-        let file = if argument == "-" {
-            parse("<stdin>", Path::new(""), read_text(Ok(io::stdin())))
-        } else if argument.is_dir() {
+        if argument != "-" && argument.is_dir() {
             read_directory(argument, &skipped, &mut sources);
             continue;
+        }
+        let file = if argument == "-" {
+            parse(argument, Path::new(""), Ok(io::stdin()))
         } else {
             open(argument, argument)
         };
         match file {
             Ok(file) => sources.files.push(file),
-            Err(error) => sources.messages.push(Message::Error(error)),
+            Err(error) => sources.messages.push(Message::Error(error.describe(&name_of(argument)))),
         }
     }
     sources
@@ -62,7 +58,7 @@ pub fn read(arguments: &[&Path], excluded: &[String]) -> Sources {
 /// that counts those that match `skipped`.
 fn read_directory(root: &Path, skipped: &Gitignore, sources: &mut Sources) {
     let mut skipped_count = 0;
-    for path in source_paths(root) {
+    for path in file_paths(root) {
         let path = match path {
             Ok(path) => path,
             Err(error) => {
@@ -70,22 +66,16 @@ fn read_directory(root: &Path, skipped: &Gitignore, sources: &mut Sources) {
                 continue;
             }
         };
-        let own_path = path.strip_prefix(root).unwrap_or(&path);
-        let is_skipped = skipped.matched_path_or_any_parents(own_path, false).is_ignore();
-        let has_marker =
-            || read_text(File::open(&path)).is_ok_and(|text| text.contains(COMMENT_MARKER));
-        if is_skipped && !has_marker() {
-            skipped_count += 1;
-            continue;
-        }
 
-        match open(&path, own_path) {
-            Ok(file) if is_skipped && !file.has_comment() => skipped_count += 1,
-            Ok(file) if file.is_relevant() => sources.files.push(file),
-            Ok(_) => {}
-            // The requirements in a file must not be dropped with it.
-            Err(error) if has_marker() => sources.messages.push(Message::Error(error)),
-            Err(error) => sources.messages.push(Message::Skipped(error)),
+        let own_path = path.strip_prefix(root).unwrap_or(&path);
+        let is_skipped = || skipped.matched_path_or_any_parents(own_path, false).is_ignore();
+        // A requirement must not be dropped with its file.
+        let is_commented = || any_window(&path, has_comment).unwrap_or(false);
+        match FileKind::of(&path) {
+            FileKind::Source if is_skipped() && !is_commented() => skipped_count += 1,
+            FileKind::Source => add_file(&path, own_path, sources),
+            FileKind::Other if is_commented() => add_file(&path, own_path, sources),
+            FileKind::Other | FileKind::Prose => {}
         }
     }
 
@@ -98,18 +88,55 @@ fn read_directory(root: &Path, skipped: &Gitignore, sources: &mut Sources) {
     }
 }
 
+/// Adds a file that was found in a directory. One that exceeds the reader's limits is an error only
+/// if it has a lock or a comment.
+fn add_file(path: &Path, own_path: &Path, sources: &mut Sources) {
+    let error = match open(path, own_path) {
+        Ok(file) if file.is_relevant() => return sources.files.push(file),
+        Ok(_) => return,
+        Err(error) => error,
+    };
+
+    let name = name_of(path);
+    let has_lock_or_comment = |part: &str| has_comment(part) || has_lock(part);
+    sources.messages.push(match error {
+        FileError::Unreadable(_) => Message::Skipped(error.describe(&name)),
+        FileError::OverLimit(ReadError::TooManyLocks) => Message::Error(error.describe(&name)),
+        FileError::OverLimit(ReadError::TooLong) => match any_window(path, has_lock_or_comment) {
+            Ok(true) => Message::Error(format!(
+                "{name} has a lock or a `locksim:` comment, but is longer than 1 MB, so it was not \
+                checked. Move the lock to a smaller file, or leave this one out with --exclude."
+            )),
+            Ok(false) => {
+                Message::Skipped(format!("{name} is longer than 1 MB, and shows no lock."))
+            }
+            Err(error) => Message::Skipped(FileError::Unreadable(error).describe(&name)),
+        },
+    });
+}
+
 /// Reads a file. `own_path` is the part of its `path` that may name a library.
-fn open(path: &Path, own_path: &Path) -> Result<SourceFile, String> {
-    let name = escape(&with_slashes(path.strip_prefix(".").unwrap_or(path)));
-    let mut file = parse(&name, own_path, read_text(File::open(path)))?;
+fn open(path: &Path, own_path: &Path) -> Result<SourceFile, FileError> {
+    let mut file = parse(path, own_path, File::open(path))?;
     file.path = absolute(path).ok();
     Ok(file)
 }
 
-fn parse(name: &str, own_path: &Path, text: io::Result<String>) -> Result<SourceFile, String> {
-    let text = text.map_err(|error| format!("cannot read {name}: {error}."))?;
-    SourceFile::read(name, &with_slashes(own_path), &text)
-        .map_err(|error| format!("{name}: {error}"))
+fn parse(
+    path: &Path,
+    own_path: &Path,
+    reader: io::Result<impl Read>,
+) -> Result<SourceFile, FileError> {
+    let text = read_text(reader).map_err(FileError::Unreadable)?;
+    SourceFile::read(&name_of(path), &with_slashes(own_path), &text).map_err(FileError::OverLimit)
+}
+
+/// Returns the name by which the output refers to the file at `path`.
+fn name_of(path: &Path) -> String {
+    if path == "-" {
+        return "<stdin>".into();
+    }
+    escape(&with_slashes(path.strip_prefix(".").unwrap_or(path)))
 }
 
 /// Reads a text of up to one byte more than the reader accepts.
@@ -125,49 +152,4 @@ pub fn read_text(reader: io::Result<impl Read>) -> io::Result<String> {
 /// Writes `path` the same way on every system. Windows accepts slashes, and Git requires them.
 fn with_slashes(path: &Path) -> String {
     path.to_string_lossy().replace(MAIN_SEPARATOR, "/")
-}
-
-/// Escapes what a terminal or a CI log would take for a new line or a command.
-fn escape(name: &str) -> String {
-    let escape = |letter: char| {
-        if letter.is_control() { letter.escape_default().to_string() } else { letter.into() }
-    };
-    name.chars().map(escape).collect::<String>().replace("::", r":\x3a").replace("##[", r"##\x5b")
-}
-
-/// Returns the matcher for the paths that a scan skips, which are relative to its directory.
-///
-/// # Errors
-///
-/// Fails if one of the `excluded` globs is malformed.
-fn skipped_paths(excluded: &[String]) -> Result<Gitignore, String> {
-    let mut builder = GitignoreBuilder::new("");
-    builder.allow_unclosed_class(false);
-    for glob in SKIPPED.iter().copied().chain(excluded.iter().map(String::as_str)) {
-        builder.add_line(None, glob.strip_prefix("./").unwrap_or(glob)).map_err(|_| {
-            format!(
-                "Invalid value for --exclude: {}. Expected a glob as in .gitignore.",
-                escape(glob)
-            )
-        })?;
-    }
-    builder.build().map_err(|error| format!("Invalid value for --exclude: {error}."))
-}
-
-/// Iterates over the source and configuration files below `root`, in alphabetical order.
-pub fn source_paths(root: &Path) -> impl Iterator<Item = Result<PathBuf, ignore::Error>> + use<> {
-    let walk = WalkBuilder::new(root)
-        .require_git(false)
-        .sort_by_file_name(Ord::cmp)
-        .filter_entry(|entry| !DEPENDENCIES.iter().any(|name| entry.file_name() == *name))
-        .build();
-    walk.filter_map(|entry| {
-        let entry = match entry {
-            Ok(entry) => entry,
-            Err(error) => return Some(Err(error)),
-        };
-        let is_source = EXTENSIONS.contains(&entry.path().extension()?.to_str()?);
-        let is_file = entry.file_type()?.is_file();
-        if is_file && is_source { Some(Ok(entry.into_path())) } else { None }
-    })
 }

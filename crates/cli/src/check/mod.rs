@@ -3,7 +3,9 @@
 mod constants;
 mod files;
 mod json;
+mod stream;
 mod text;
+mod walk;
 
 use std::path::Path;
 use std::process::ExitCode;

@@ -149,6 +149,14 @@ pub fn printable(text: &str) -> String {
     text.replace(|letter: char| letter.is_control() && !matches!(letter, '\n' | '\t'), "?")
 }
 
+/// Escapes what a terminal or a CI log would take for a new line or a command.
+pub fn escape(name: &str) -> String {
+    let escape = |letter: char| {
+        if letter.is_control() { letter.escape_default().to_string() } else { letter.into() }
+    };
+    name.chars().map(escape).collect::<String>().replace("::", r":\x3a").replace("##[", r"##\x5b")
+}
+
 fn name(lock: &CheckedLock) -> String {
     let found = lock.input.found.as_ref();
     found.map_or_else(|| lock_name(&lock.input.query.lock), |found| found.kind.name().into())

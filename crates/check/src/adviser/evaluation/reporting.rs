@@ -11,6 +11,7 @@ use super::Evaluation;
 use crate::adviser::coverage::skip_reason;
 use crate::adviser::evidence::{Evidence, failing_run};
 use crate::adviser::finding::Finding;
+use crate::adviser::job_wait;
 use crate::adviser::requirement::{RequiredValues, Requirement};
 use crate::adviser::risks::risks;
 use crate::adviser::status::RequirementStatus;
@@ -32,6 +33,7 @@ impl Evaluation {
         } else {
             findings.extend(findings_without_run(query));
         }
+        findings.extend(job_wait::repetition(query, self.provenance));
         if self.provenance.overrides_text {
             findings.push(Finding::new(FindingId::StatedValueDiffers, None));
         }

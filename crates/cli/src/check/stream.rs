@@ -1,0 +1,38 @@
+//! Searches a file of any size, with constant memory.
+
+use std::fs::File;
+use std::io::{self, Read};
+use std::path::Path;
+
+/// The number of bytes at the start of a file that every window includes, because its imports are
+/// there.
+const HEAD_LEN: u64 = 1 << 14;
+
+/// The number of new bytes in each window. A window must be short enough for the reader.
+const STEP_LEN: u64 = 1 << 18;
+
+/// The number of bytes that a window repeats of the one before, so that no lock is cut in two.
+const OVERLAP_LEN: usize = 1 << 14;
+
+/// Returns whether `is_match` holds for any of the overlapping windows that cover the file at `path`.
+/// A binary file has no match.
+pub fn any_window(path: &Path, is_match: impl Fn(&str) -> bool) -> io::Result<bool> {
+    let mut file = File::open(path)?;
+    let mut window = Vec::new();
+    file.by_ref().take(HEAD_LEN).read_to_end(&mut window)?;
+    if window.contains(&0) {
+        return Ok(false);
+    }
+
+    let head_len = window.len();
+    loop {
+        let count = file.by_ref().take(STEP_LEN).read_to_end(&mut window)?;
+        if is_match(&String::from_utf8_lossy(&window)) {
+            return Ok(true);
+        }
+        if (count as u64) < STEP_LEN {
+            return Ok(false);
+        }
+        window.splice(head_len..window.len() - OVERLAP_LEN, *b"\n\n");
+    }
+}

@@ -1,0 +1,103 @@
+//! Decides which files below a directory a scan looks at.
+
+use std::path::{Path, PathBuf};
+
+use ignore::WalkBuilder;
+use ignore::gitignore::{Gitignore, GitignoreBuilder};
+
+use super::text::escape;
+
+/// The extensions of the languages in which the reader finds locks.
+const SOURCE_EXTENSIONS: &[&str] = &[
+    "cjs", "cts", "go", "groovy", "j2", "java", "js", "json", "jsx", "kt", "kts", "mjs", "mts",
+    "php", "py", "scala", "service", "sh", "tmpl", "tpl", "ts", "tsx", "yaml", "yml",
+];
+
+/// The extensions of documents and recorded output, which may quote a `locksim:` comment.
+const PROSE_EXTENSIONS: &[&str] = &[
+    "adoc", "asciidoc", "diff", "htm", "html", "log", "markdown", "md", "mdx", "org", "out",
+    "patch", "qmd", "rst", "snap", "tex", "txt",
+];
+
+/// The names of the documents that often have no extension.
+const PROSE_NAMES: &[&str] =
+    &["changelog", "changes", "contributing", "news", "notes", "readme", "todo"];
+
+/// The directories that hold other people's code.
+const DEPENDENCIES: &[&str] = &["node_modules", "site-packages", "vendor"];
+
+/// The tests and the build output that a scan skips, in the syntax of `.gitignore`.
+const SKIPPED: &[&str] = &[
+    "test/",
+    "tests/",
+    "__tests__/",
+    "testdata/",
+    "target/",
+    "dist/",
+    "*_test.go",
+    "test_*.py",
+    "*.test.*",
+    "*.spec.*",
+];
+
+/// What the name of a file says about its content.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum FileKind {
+    /// Code or configuration in a language that the reader knows.
+    Source,
+    /// A document.
+    Prose,
+    /// Anything else, such as a script without an extension.
+    Other,
+}
+
+impl FileKind {
+    pub fn of(path: &Path) -> FileKind {
+        let is_one_of = |name: Option<&std::ffi::OsStr>, all: &[&str]| {
+            name.is_some_and(|name| all.iter().any(|known| name.eq_ignore_ascii_case(known)))
+        };
+        if is_one_of(path.extension(), SOURCE_EXTENSIONS) {
+            FileKind::Source
+        } else if is_one_of(path.extension(), PROSE_EXTENSIONS)
+            || is_one_of(path.file_name(), PROSE_NAMES)
+        {
+            FileKind::Prose
+        } else {
+            FileKind::Other
+        }
+    }
+}
+
+/// Returns the matcher for the paths that a scan skips, which are relative to its directory.
+///
+/// # Errors
+///
+/// Fails if one of the `excluded` globs is malformed.
+pub fn skipped_paths(excluded: &[String]) -> Result<Gitignore, String> {
+    let mut builder = GitignoreBuilder::new("");
+    builder.allow_unclosed_class(false);
+    for glob in SKIPPED.iter().copied().chain(excluded.iter().map(String::as_str)) {
+        builder.add_line(None, glob.strip_prefix("./").unwrap_or(glob)).map_err(|_| {
+            format!(
+                "Invalid value for --exclude: {}. Expected a glob as in .gitignore.",
+                escape(glob)
+            )
+        })?;
+    }
+    builder.build().map_err(|error| format!("Invalid value for --exclude: {error}."))
+}
+
+/// Iterates over the files below `root` in alphabetical order, without those that are hidden, ignored
+/// by Git or part of a dependency.
+pub fn file_paths(root: &Path) -> impl Iterator<Item = Result<PathBuf, ignore::Error>> + use<> {
+    let walk = WalkBuilder::new(root)
+        .require_git(false)
+        .sort_by_file_name(Ord::cmp)
+        .filter_entry(|entry| !DEPENDENCIES.iter().any(|name| entry.file_name() == *name))
+        .build();
+    walk.filter_map(|entry| match entry {
+        Ok(entry) if entry.file_type()?.is_file() => Some(Ok(entry.into_path())),
+        Ok(_) => None,
+        Err(error) => Some(Err(error)),
+    })
+}
