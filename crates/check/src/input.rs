@@ -1,11 +1,13 @@
 //! A query together with the source of each of its settings.
 
+mod editing;
+
 use locksim_model::Duration;
 use locksim_params::alias::canonical_key;
 use locksim_params::{KEYS, Key, Notice, Value, keyword_enum, schema};
 use serde::{Deserialize, Serialize};
 
-use crate::query::{ALLOW_KEY, CheckQuery, KeySet, Setting, default_lock, has_effect, keys_in};
+use crate::query::{ALLOW_KEY, CheckQuery, KeySet, Setting, default_lock, keys_in};
 use crate::reader::{FoundLock, Reading};
 
 keyword_enum! {
@@ -146,24 +148,6 @@ impl Input {
         readings.filter(differs).collect()
     }
 
-    /// Returns the input after the user has changed its query, by editing the setting `key` if any.
-    #[must_use]
-    pub fn edited(self, query: CheckQuery, key: Option<&Key>) -> Input {
-        let stated = key.into_iter().fold(self.stated, KeySet::with);
-        let had_moved = self.has_moved_lease();
-        let mut next = Input { query, stated, ..self };
-        // The lease is back in the option that the text sets, so the text applies again.
-        if let Some(read) = next.found.as_ref().map(FoundLock::query)
-            && had_moved
-            && !next.has_moved_lease()
-            && !read.unknown.contains(&schema::LEASE)
-        {
-            next.query = query.with_value(&schema::LEASE, read.lock.get(&schema::LEASE));
-            next.stated = stated.without(&schema::LEASE);
-        }
-        next.without_moved_lease()
-    }
-
     /// Returns whether another option sets the lease than in the text, which renewal can cause.
     fn has_moved_lease(&self) -> bool {
         let lease = |query: &CheckQuery| Setting::of(&schema::LEASE, &query.lock);
@@ -178,54 +162,6 @@ impl Input {
             self.query.unknown = self.query.unknown.with(&schema::LEASE);
         }
         self
-    }
-
-    /// Returns the input for a query that was not typed in field by field, such as that of a link.
-    /// A setting counts as stated if the query string has it, and the text does not say the same.
-    pub fn of_url(found: Option<FoundLock>, query_string: &str) -> (Input, Vec<Notice>) {
-        let (Input { query, .. }, notices) = Input::new(None, query_string.trim_start_matches('?'));
-        let found = found.filter(|lock| lock.kind.describes(&query.lock));
-        let read = found.as_ref().map(FoundLock::query);
-        let has_reading =
-            |key: &Key| found.as_ref().is_some_and(|lock| lock.reading(key).is_some());
-        let is_stated = |key: &&Key| match read {
-            Some(read) if has_reading(key) => {
-                read.unknown.contains(key) || read.lock.get(key) != query.lock.get(key)
-            }
-            Some(_) | None => keys_in(query_string).contains(key),
-        };
-        let stated = KEYS.iter().copied().filter(is_stated).collect();
-        (Input { query, stated, found }, notices)
-    }
-
-    /// Returns the input for another lock that was read. The requirements and the storage check are
-    /// kept, and so are the user's answers for whatever the text leaves open.
-    #[must_use]
-    pub fn with_found(&self, lock: FoundLock) -> Input {
-        // Requirements from a comment belong to that lock alone.
-        let previous = self.found.as_ref().map_or("", |lock| &lock.comment);
-        let requirements = self.query.requirements.pairs().collect::<Vec<String>>().join("&");
-        let own = retain_pairs(&requirements, |name| {
-            !has_pair(previous, name) && !has_pair(&lock.comment, name)
-        });
-        let Input { query: read, stated: commented, .. } = Input::new(Some(lock.clone()), &own).0;
-
-        let is_same = self.found.as_ref().is_some_and(|old| {
-            old.kind == lock.kind && old.ordinal == lock.ordinal && old.signature == lock.signature
-        });
-        let is_open = |key: &&Key| read.unknown.contains(key) || lock.reading(key).is_none();
-        let is_kept = |key: &&Key| is_same && is_open(key) && !self.query.unknown.contains(key);
-        let stated: KeySet = self.stated.keys().filter(is_kept).collect();
-
-        let is_same_library = self.query.lock.library == read.lock.library;
-        let symptom = if is_same_library { self.query.symptom } else { None };
-        let base = CheckQuery { symptom, theme: self.query.theme, ..read };
-        let query = stated
-            .keys()
-            .chain([&schema::STORAGE])
-            .filter(|key| !commented.contains(key))
-            .fold(base, |query, key| query.with_value(key, self.query.lock.get(key)));
-        Input { query, stated: commented.keys().fold(stated, KeySet::with), found: Some(lock) }
     }
 
     /// Returns the settings that the user has given, whether in a field or in their text.
@@ -255,24 +191,6 @@ impl Input {
             ValueSource::Stated | ValueSource::Unknown => false,
         };
         KEYS.iter().copied().filter(is_guess).collect()
-    }
-
-    /// Returns the command line that makes the same check, with `FILE` in place of the text. It
-    /// overrides nothing in that file, so that it cannot pass for settings that the file lacks.
-    pub fn command(&self) -> String {
-        let Some(lock) = &self.found else {
-            return format!("locksim check '{}'", self.query.print());
-        };
-        let stated = self.stated.keys().filter(|key| {
-            self.source(key) == ValueSource::Stated && has_effect(&self.query.lock, key)
-        });
-        let settings =
-            stated.map(|key| format!("{}={}", key.name, key.kind.print(self.query.lock.get(key))));
-        let all: Vec<String> = settings.chain(self.query.requirements.pairs()).collect();
-        let pairs = Input::open_pairs(lock, &all.join("&"));
-        pairs
-            .split_terminator('&')
-            .fold("locksim check FILE".into(), |command, pair| format!("{command} {pair}"))
     }
 
     /// Returns what the user's text says about a setting, if anything.

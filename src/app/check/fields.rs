@@ -39,7 +39,7 @@ pub fn Fields(check: CheckState) -> impl IntoView {
         check.load_count.track();
         let query = check.query.get_untracked();
         let errors = check.field_errors.get_untracked();
-        let has_text = check.found.read_untracked().is_some();
+        let has_text = check.input.read_untracked().found.is_some();
         CheckForm::of(&query).advanced.iter().any(|field| {
             let has_unseen_change = !has_text && field.is_changed(&query);
             has_unseen_change || errors.contains_key(field.key())
@@ -87,7 +87,7 @@ fn Field(check: CheckState, input: FormField) -> impl IntoView {
         <div class="field">
             <label for=id.clone()>
                 {if input.is_code() { Either::Left(view! { <code translate="no">{label}</code> }) } else { Either::Right(label) }}
-                " " <small>{move || input.hint(&check.input())}</small>
+                " " <small>{move || input.hint(&check.input.read())}</small>
             </label>
             {control}
             <p class="problem" id=id + "-problem" aria-live="polite">{message}</p>
@@ -100,10 +100,11 @@ fn Field(check: CheckState, input: FormField) -> impl IntoView {
 #[component]
 pub fn OfferButton(check: CheckState, input: FormField) -> impl IntoView {
     move || {
-        let (key, Offer { label, value }) = input.setting_key().zip(input.offer(&check.input()))?;
+        let (key, Offer { label, value }) =
+            input.setting_key().zip(input.offer(&check.input.read()))?;
         let accept = move |_| {
-            check.stated.update(|stated| *stated = stated.with(key));
-            check.update_query(check.query.get_untracked().with_value(key, value), None);
+            let query = check.query.get_untracked().with_value(key, value);
+            check.update(check.current_input().edited(query, Some(key)), None);
             // The button disappears, so the focus needs a new place.
             browser::focus(&format!("#field-{}", key.name));
         };
@@ -117,10 +118,8 @@ fn apply_input(check: CheckState, input: FormField, text: &str, is_typed: bool) 
         Ok(query) if input == FormField::Lock => check.open(&query.print()),
         Ok(query) => {
             check.field_errors.write().remove(input.key());
-            let edited = untrack(|| check.input()).edited(query, input.setting_key());
-            check.stated.set(edited.stated);
             let typed_key = if is_typed { Some(input.key()) } else { None };
-            check.update_query(edited.query, typed_key);
+            check.update(check.current_input().edited(query, input.setting_key()), typed_key);
         }
         Err(error) => drop(check.field_errors.write().insert(input.key(), error)),
     }

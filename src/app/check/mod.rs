@@ -13,13 +13,13 @@ use std::sync::Arc;
 use fields::{Fields, MainField};
 use leptos::prelude::*;
 use locksim_check::input::Input;
-use locksim_check::query::{CheckQuery, KeySet};
+use locksim_check::query::CheckQuery;
 use locksim_check::reader::FoundLock;
+use locksim_check::text::excerpt::describe_mistakes;
 use locksim_check::text::form::CheckForm;
-use locksim_params::Notice;
 use paste::PasteBox;
 use report::{Answer, Details};
-use requests::ReportRequest;
+use requests::{PastedText, ReportRequest};
 
 use crate::app::browser;
 use crate::app::tasks::worker::{Response, WorkerResource};
@@ -27,22 +27,26 @@ use crate::app::tasks::worker::{Response, WorkerResource};
 /// The placeholder for a report that is still being computed.
 const PENDING_TEXT: &str = "Checking …";
 
+/// The stand-in for a URL parameter by which the paste box counts as one field.
+const PASTE_KEY: &str = "paste";
+
 /// The signals that all components of the page share.
 #[derive(Clone, Copy)]
 struct CheckState {
-    /// The query in the URL.
-    query: RwSignal<CheckQuery>,
-    /// Whether the user has described a lock yet. Until then, there is nothing to check.
+    /// The settings and requirements, with the source of each. Its query is the one in the URL.
+    input: RwSignal<Arc<Input>>,
+    /// The query of `input`.
+    query: Memo<CheckQuery>,
+    /// Whether the user has described a lock. Otherwise there is nothing to check.
     has_input: RwSignal<bool>,
-    /// The settings that the user has entered.
-    stated: RwSignal<KeySet>,
     /// The pasted text.
-    text: RwSignal<Arc<str>>,
-    /// The lock in the pasted text that is being checked.
-    found: RwSignal<Option<FoundLock>>,
+    pasted: RwSignal<Arc<PastedText>>,
+    /// The lock that the user has chosen in the pasted text. `input` has it only while the query is
+    /// about its library, which Back and Forward can change.
+    chosen: RwSignal<Option<FoundLock>>,
     /// The validation error of each invalid field, by URL parameter. Any error hides the report.
     field_errors: RwSignal<BTreeMap<&'static str, String>>,
-    /// The warnings about URL parameters that have no form field.
+    /// The warnings about URL parameters that have no form field, until the URL changes.
     notices: RwSignal<Vec<String>>,
     /// A counter that is incremented whenever the whole form is reloaded, for example when the user
     /// selects another lock.
@@ -54,12 +58,13 @@ struct CheckState {
 
 impl CheckState {
     fn new(query_string: &str) -> CheckState {
+        let input = RwSignal::new(Arc::new(Input::new(None, "").0));
         let check = CheckState {
-            query: RwSignal::new(CheckQuery::parse("").0),
+            input,
+            query: Memo::new(move |_| input.read().query),
             has_input: RwSignal::default(),
-            stated: RwSignal::default(),
-            text: RwSignal::default(),
-            found: RwSignal::default(),
+            pasted: RwSignal::default(),
+            chosen: RwSignal::default(),
             field_errors: RwSignal::default(),
             notices: RwSignal::default(),
             load_count: RwSignal::new(0),
@@ -71,23 +76,21 @@ impl CheckState {
 
     /// Loads a query string without changing the history.
     fn load(self, query_string: &str) {
-        let (Input { query, stated, .. }, notices) =
-            Input::of_url(self.found.get_untracked(), query_string);
+        let (input, notices) = Input::of_url(self.chosen.get_untracked(), query_string);
 
-        let form = CheckForm::of(&query);
+        let form = CheckForm::of(&input.query);
         let mut errors = BTreeMap::new();
         let mut others = Vec::new();
         for notice in notices {
             match notice.key().and_then(|key| form.find(key)) {
-                Some(input) => {
-                    errors.insert(input.key(), notice.message());
+                Some(field) => {
+                    errors.insert(field.key(), notice.message());
                 }
                 None => others.push(notice.to_string()),
             }
         }
 
-        self.query.set(query);
-        self.stated.set(stated);
+        self.input.set(Arc::new(input));
         self.has_input.set(CheckQuery::keys().has_content_key(query_string));
         self.field_errors.set(errors);
         self.notices.set(others);
@@ -101,63 +104,64 @@ impl CheckState {
         self.load(query_string);
     }
 
-    /// Returns the query with the source of each setting. The text counts only while the query is
-    /// about its library, which Back and Forward can change.
-    fn input(self) -> Input {
-        let query = self.query.get();
-        let found = self.found.get().filter(|lock| lock.kind.describes(&query.lock));
-        Input { query, stated: self.stated.get(), found }
+    /// Returns the input, without subscribing to it.
+    fn current_input(self) -> Input {
+        Input::clone(&self.input.read_untracked())
     }
 
-    /// Fills the form from a lock in the pasted text, or forgets the text's lock.
-    fn select(self, lock: Option<FoundLock>) {
-        let current = untrack(|| self.input());
-        let Some(lock) = lock else {
-            self.stated.set(current.given());
-            self.found.set(None);
-            return;
-        };
+    /// Takes the text of the paste box, and fills the form from one of its locks.
+    fn paste(self, pasted: PastedText) {
+        // While the user edits their text, stay with the lock that they have chosen.
+        let previous = self.chosen.get_untracked().map(|lock| (lock.kind, lock.ordinal));
+        let locks = &pasted.document.locks;
+        let same = locks.iter().find(|lock| Some((lock.kind, lock.ordinal)) == previous);
+        let lock = same.or(locks.first()).cloned();
+        let is_empty = pasted.text.trim().is_empty();
+        self.pasted.set(Arc::new(pasted));
+        if let Some(lock) = lock {
+            return self.select(lock);
+        }
 
-        let input = current.with_found(lock);
-        let mistakes = Input::new(input.found.clone(), "").1;
-        self.notices.set(
-            mistakes
-                .iter()
-                .map(|notice| match notice {
-                    Notice::ContradictsCode { .. } => notice.message(),
-                    _ => format!("In your locksim comment: {}", notice.message()),
-                })
-                .collect(),
-        );
+        self.chosen.set(None);
+        self.input.set(Arc::new(self.current_input().without_text()));
+        // The answer for another lock must not pass for that of a text in which we find none.
+        if !is_empty && self.has_input.get_untracked() {
+            browser::set_query_string("", self.last_typed_key.get_value() != Some(PASTE_KEY));
+            self.last_typed_key.set_value(Some(PASTE_KEY));
+            self.has_input.set(false);
+            self.notices.write().clear();
+        }
+    }
 
-        self.found.set(input.found);
-        self.update_query(input.query, Some("paste"));
-        self.stated.set(input.stated);
+    /// Fills the form from a lock in the pasted text.
+    fn select(self, lock: FoundLock) {
+        self.chosen.set(Some(lock.clone()));
+        self.update(self.current_input().with_found(lock), Some(PASTE_KEY));
         self.field_errors.write().clear();
         self.load_count.update(|count| *count += 1);
     }
 
-    /// Sets the query after the user edits a field. If the value was typed rather than selected,
+    /// Sets the input after the user edits a field. If the value was typed rather than selected,
     /// `typed` is the field's URL parameter.
-    fn update_query(self, query: CheckQuery, typed: Option<&'static str>) {
-        if query != self.query.get_untracked() || !self.has_input.get_untracked() {
+    fn update(self, input: Input, typed: Option<&'static str>) {
+        if input.query != self.query.get_untracked() || !self.has_input.get_untracked() {
             browser::set_query_string(
-                &query.print(),
+                &input.query.print(),
                 typed.is_none() || typed != self.last_typed_key.get_value(),
             );
             self.last_typed_key.set_value(typed);
-            self.query.set(query);
             self.has_input.set(true);
+            self.notices.write().clear();
         }
+        self.input.set(Arc::new(input));
     }
 
-    /// Returns the query if there is one and every field is valid.
-    fn valid_query(self) -> Option<CheckQuery> {
-        let query = self.query.get();
+    /// Returns what to check, if the user has described a lock and every field is valid.
+    fn request(self) -> Option<ReportRequest> {
         if !self.has_input.get() || !self.field_errors.read().is_empty() {
             return None;
         }
-        Some(query)
+        Some(ReportRequest { input: self.input.get(), pasted: self.pasted.get() })
     }
 }
 
@@ -169,7 +173,11 @@ pub fn CheckPage() -> impl IntoView {
     let listener = window_event_listener(leptos::ev::popstate, move |_| check.load(&address()));
     on_cleanup(move || listener.remove());
     Effect::new(move || browser::set_theme(check.query.read().theme));
-    let request = Memo::new(move |_| check.valid_query().map(ReportRequest));
+    // The command line rejects a text with these, so the page gives no result for it either.
+    let mistakes =
+        Memo::new(move |_| describe_mistakes(&check.input.read(), &check.pasted.read().document));
+    let request =
+        Memo::new(move |_| if mistakes.read().is_empty() { check.request() } else { None });
     let reports = WorkerResource::new(request);
     let current = Signal::derive(move || reports.current());
     let headline = move || current.get().map(|response| response.reply.headline());
@@ -177,11 +185,11 @@ pub fn CheckPage() -> impl IntoView {
     let notice = |text: String| view! { <p class="notice">{text}</p> };
     view! {
         <PasteBox check />
-        <div role="alert">{move || check.notices.get().into_iter().map(notice).collect_view()}</div>
+        <div role="alert">{move || check.notices.get().into_iter().chain(mistakes.get()).map(notice).collect_view()}</div>
         <div class="columns">
             <section id="answer" tabindex="-1" aria-label="Result">
                 <p class="hidden" role="status">{headline}</p>
-                <Show when=is_valid fallback=move || view! { <ReportPlaceholder check /> }>
+                <Show when=is_valid fallback=move || view! { <ReportPlaceholder check mistakes /> }>
                     <p class="progress" hidden=move || current.read().is_some()>{move || reports.status(PENDING_TEXT)}</p>
                     <LatestReport reports let:response><Answer check response /></LatestReport>
                 </Show>
@@ -225,19 +233,30 @@ fn LatestReport<V: IntoView + 'static>(
     view! { <div aria-busy=move || is_stale.get().to_string() inert=is_stale>{move || reports.latest().map(&children)}</div> }
 }
 
-/// The placeholder that replaces the report while the form is empty or invalid.
+/// The placeholder that replaces the report while the form is empty, or the input is invalid.
 #[component]
-fn ReportPlaceholder(check: CheckState) -> impl IntoView {
-    let has_error = move || !check.field_errors.read().is_empty();
+fn ReportPlaceholder(check: CheckState, mistakes: Memo<Vec<String>>) -> impl IntoView {
+    let words = move || {
+        if !check.field_errors.read().is_empty() {
+            (
+                "A value is invalid.",
+                "The message at the field shows what is allowed. Your other values are unchanged.",
+            )
+        } else if !mistakes.read().is_empty() {
+            (
+                "Your text has a mistake.",
+                "The message above says what to change. Until then, the lock is not checked.",
+            )
+        } else {
+            (
+                "How the check works",
+                "We inject each fault at the worst possible time, and show where your lock breaks. We check its timing, not your program.",
+            )
+        }
+    };
     view! {
-        <h2>{move || if has_error() { "A value is invalid." } else { "How the check works" }}</h2>
-        <p class="lead">
-            {move || if has_error() {
-                "The message at the field shows what is allowed. Your other values are unchanged."
-            } else {
-                "We inject each fault at the worst possible time, and show where your lock breaks. We check its timing, not your program."
-            }}
-        </p>
+        <h2>{move || words().0}</h2>
+        <p class="lead">{move || words().1}</p>
         <p class="small">"Everything runs in your browser. The URL contains your values, but never any text you paste."</p>
     }
 }

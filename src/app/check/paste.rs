@@ -1,17 +1,17 @@
 //! The box that takes a configuration, an error message or a library name.
 
-use std::sync::Arc;
-
 use gloo_timers::callback::Timeout;
 use leptos::html::Textarea;
 use leptos::prelude::*;
-use locksim_check::reader::{Document, FoundLock, read};
+use locksim_check::reader::FoundLock;
+use locksim_check::scan::read_pasted;
 use locksim_check::text::excerpt::{
     EXAMPLES, Example, ExcerptLine, Fragment, Mark, describe_found, describe_lock, excerpt,
 };
 use locksim_check::text::lookup::{Match, look_up};
 
 use super::CheckState;
+use super::requests::PastedText;
 use crate::app::browser;
 
 /// How long to wait after a keystroke before reading the text, in milliseconds.
@@ -21,7 +21,6 @@ const READ_DELAY_MS: u32 = 150;
 #[component]
 pub fn PasteBox(check: CheckState) -> impl IntoView {
     let status = RwSignal::new(String::new());
-    let locks = RwSignal::new(Vec::<FoundLock>::new());
     let matches = RwSignal::new(Vec::<Match>::new());
 
     let choose = move |chosen: &Match| {
@@ -30,29 +29,19 @@ pub fn PasteBox(check: CheckState) -> impl IntoView {
         matches.set(Vec::new());
     };
     let interpret = move |text: String| {
-        let result = read(&text);
+        let result = read_pasted(&text);
         let error = result.as_ref().err().copied();
         let document = result.unwrap_or_default();
-        let has_found_nothing = error.is_none() && document == Document::default();
+        let has_found_nothing =
+            error.is_none() && document.locks.is_empty() && document.others.is_empty();
         let lookup = if has_found_nothing { look_up(&text) } else { None };
-
-        // While the user edits their text, stay with the lock that they have chosen.
-        let previous = check.found.get_untracked().map(|lock| (lock.kind, lock.ordinal));
-        let same = document.locks.iter().find(|lock| Some((lock.kind, lock.ordinal)) == previous);
-        // The answer for an earlier text must not pass for that of a lock that is not modeled.
-        if document.locks.is_empty() && previous.is_some() && !text.trim().is_empty() {
-            check.has_input.set(false);
-            browser::set_query_string("", false);
-        }
-        check.text.set(Arc::from(text));
-        check.select(same.or(document.locks.first()).cloned());
 
         status.set(match (&lookup, error) {
             (_, Some(error)) => error.to_string(),
             (Some(lookup), None) => lookup.message.clone(),
             (None, None) => describe_found(&document),
         });
-        locks.set(document.locks);
+        check.paste(PastedText { text, document });
         matches.set(lookup.as_ref().map(|lookup| lookup.matches.clone()).unwrap_or_default());
         if let Some(lookup) = lookup
             && lookup.is_certain
@@ -98,11 +87,11 @@ pub fn PasteBox(check: CheckState) -> impl IntoView {
             ></textarea>
             <p class="small" id="paste-status" role="status">{status}</p>
             {move || matches.get().into_iter().map(suggestion).collect_view()}
-            <Show when=move || !check.has_input.get() && check.text.read().is_empty()>
+            <Show when=move || !check.has_input.get() && check.pasted.read().text.is_empty()>
                 <p class="small">"Or try an example:"</p>
                 {EXAMPLES.map(|Example { title, code }| view! { <button class="btn" on:click=move |_| paste_example(code)>{title}</button> })}
             </Show>
-            <LockChooser check locks />
+            <LockChooser check />
             <Excerpt check />
         </div>
     }
@@ -110,18 +99,19 @@ pub fn PasteBox(check: CheckState) -> impl IntoView {
 
 /// One button for each lock, if the text has several.
 #[component]
-fn LockChooser(check: CheckState, locks: RwSignal<Vec<FoundLock>>) -> impl IntoView {
+fn LockChooser(check: CheckState) -> impl IntoView {
     let button = move |lock: FoundLock| {
         let label = describe_lock(&lock);
         let chosen = lock.clone();
-        let is_pressed = move || (check.found.read().as_ref() == Some(&lock)).to_string();
-        view! { <button class="btn" aria-pressed=is_pressed on:click=move |_| check.select(Some(chosen.clone()))>{label}</button> }
+        let is_pressed = move || (check.input.read().found.as_ref() == Some(&lock)).to_string();
+        view! { <button class="btn" aria-pressed=is_pressed on:click=move |_| check.select(chosen.clone())>{label}</button> }
     };
     move || {
-        if locks.read().len() <= 1 {
+        let locks = check.pasted.read().document.locks.clone();
+        if locks.len() <= 1 {
             return None;
         }
-        Some(locks.get().into_iter().map(button).collect_view())
+        Some(locks.into_iter().map(button).collect_view())
     }
 }
 
@@ -140,9 +130,9 @@ fn Excerpt(check: CheckState) -> impl IntoView {
             </li>
         }
     };
-    let found = Memo::new(move |_| check.input().found);
+    let found = Memo::new(move |_| check.input.read().found.clone());
     move || {
-        let lines = excerpt(&check.text.read(), &found.get()?);
+        let lines = excerpt(&check.pasted.read().text, &found.get()?);
         Some(
             view! { <ol class="excerpt" aria-label="What we read">{lines.into_iter().map(line).collect_view()}</ol> },
         )

@@ -5,11 +5,11 @@ use std::sync::Arc;
 use leptos::either::Either;
 use leptos::prelude::*;
 use locksim_check::adviser::{Likelihood, PossibleCause, RequirementStatusKind, Severity};
-use locksim_check::query::CheckQuery;
+use locksim_check::query::{CheckQuery, KeySet};
 use locksim_check::text::form::CheckForm;
 use locksim_check::text::{
-    AdviceText, Cell, CodeSnippet, ConstantUsage, FindingText, FixText, LinkedText, OmissionList,
-    Report, Row, Unchecked,
+    AdviceText, Cell, CiStep, CodeSnippet, ConfirmationText, ConstantUsage, FindingText, FixText,
+    LinkedText, OmissionList, Report, Row, Unchecked, status_label,
 };
 use locksim_params::Keyword;
 use locksim_params::library::SymptomId;
@@ -49,8 +49,12 @@ fn ConditionList(conditions: Vec<String>) -> impl IntoView {
 /// The short answer: the headline, where the lock breaks, and what was not checked.
 #[component]
 pub fn Answer(check: CheckState, response: Arc<Response<ReportRequest>>) -> impl IntoView {
-    let query = response.request.0;
+    let ReportRequest { input, pasted } = &response.request;
+    let query = input.query;
     let report = response.reply.clone();
+    let has_lock = !pasted.document.locks.is_empty() || !pasted.document.others.is_empty();
+    let is_other_lock = has_lock && input.found.is_none();
+    let differs_from_text = input.contradicts_text() || is_other_lock;
     let headline = report.headline();
     let error = report.findings_of(Severity::Error).next().cloned();
 
@@ -60,25 +64,43 @@ pub fn Answer(check: CheckState, response: Arc<Response<ReportRequest>>) -> impl
     let scope = if report.rows.is_empty() { None } else { Some(" Only timing was checked.") };
 
     view! {
-        {move || check.input().contradicts_text().then(|| view! { <p class="small">"This result is for the values in the form, which differ from your text."</p> })}
+        {differs_from_text.then(|| view! { <p class="small">"This result is for the values in the form, which differ from your text."</p> })}
         <h2 class="cap" data-tone=error.is_some().then_some("failure")>{headline}</h2>
         {error.map(|error| view! { <p>{error.explanation}</p> })}
-        <p>{sentences.join(" ")} {scope}</p>
+        <p><b id="status">{status_label(report.status)}</b> " " {sentences.join(" ")} {scope}</p>
+        <Confirmation check query guesses=report.unconfirmed />
         <ConditionList conditions=report.conditions.answer />
         {report.unchecked.into_iter().map(|entry| view! { <UncheckedItem check query entry /> }).collect_view()}
     }
 }
 
+/// The guessed values on which a pass depends, with a button that confirms them.
+#[component]
+fn Confirmation(check: CheckState, query: CheckQuery, guesses: KeySet) -> impl IntoView {
+    let confirm = move |_| {
+        check.update(check.current_input().confirmed(guesses), None);
+        // The button disappears, so the focus needs a new place.
+        browser::focus("#answer");
+    };
+    ConfirmationText::of(guesses, &query).map(|ConfirmationText { request, button }| {
+        view! { <p class="unchecked">{request} " " <button class="txt" on:click=confirm>{button}</button></p> }
+    })
+}
+
 /// The rest of a report: the fix, the diagrams, the other findings, the advice and folded sections.
 #[component]
 pub fn Details(check: CheckState, response: Arc<Response<ReportRequest>>) -> impl IntoView {
-    let query = response.request.0;
-    let report = &response.reply;
+    let ReportRequest { input, pasted } = &response.request;
+    let query = input.query;
+    let mut report = response.reply.clone();
+    report.cite_sources(input);
     let findings_of = |severity| report.findings_of(severity).cloned();
     let Report { fix, conflict, advice, rows, figures, caption, example_code, assumptions, .. } =
         report.clone();
     let conditions = report.conditions.clone();
     let causes = report.causes.clone();
+    let fix = fix.map(|fix| fix.with_diff(&pasted.text, input, &|_| ConstantUsage::Unknown));
+    let ci_step = CiStep::of(input, &pasted.document);
     let explained_symptom = if causes.is_empty() { None } else { query.symptom };
 
     let fixed = fix.as_ref().map_or(query, |fix| CheckQuery::parse(&fix.query).0);
@@ -112,7 +134,8 @@ pub fn Details(check: CheckState, response: Arc<Response<ReportRequest>>) -> imp
         {has_plots.then(|| view! { <Plots query=fixed /> })}
         <details>
             <summary>"Run this check in CI"</summary>
-            {move || view! { <Snippet code=CodeSnippet::new("Fails on an error, or if a requirement cannot be checked", &check.input().command()) /> }}
+            {ci_step.note(input).map(|note| view! { <p>{note}</p> })}
+            {ci_step.snippets(input).into_iter().map(|code| view! { <Snippet code /> }).collect_view()}
             <p class="small">"To install the command, run " <code translate="no">"cargo install --locked --path crates/cli"</code> " in a clone of this project."</p>
         </details>
         <details>
@@ -181,16 +204,13 @@ fn UncheckedItem(check: CheckState, query: CheckQuery, entry: Unchecked) -> impl
 /// The fix and its cost, as a diff of the pasted text where possible.
 #[component]
 fn Fix(check: CheckState, fix: FixText, conditions: Vec<String>) -> impl IntoView {
-    let FixText { title, gain, costs, query, .. } = fix.clone();
     let label = fix.label();
-    let edited = Memo::new(move |_| {
-        fix.clone().with_diff(&check.text.read(), &check.input(), &|_| ConstantUsage::Unknown)
-    });
+    let FixText { title, code, notes, gain, costs, query } = fix;
     view! {
         <div class="fix">
             <h3>{label} ": " {title}</h3>
-            {move || edited.get().code.into_iter().map(|code| view! { <Snippet code /> }).collect_view()}
-            <p>{move || edited.read().notes.join(" ")}</p>
+            {code.into_iter().map(|code| view! { <Snippet code /> }).collect_view()}
+            <p>{notes.join(" ")}</p>
             {gain.map(|gain| view! { <p><b>"Gain. "</b> {gain}</p> })}
             {(!costs.is_empty()).then(|| view! { <p><b>"Cost. "</b> {costs.join(" ")}</p> })}
             <ConditionList conditions />

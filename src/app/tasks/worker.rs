@@ -32,7 +32,7 @@ pub fn set_factory(factory: Function) {
 }
 
 /// A request to a worker, which is sent as a message of the form `name?query_string`.
-pub trait Request: Copy + PartialEq + Send + Sync + 'static {
+pub trait Request: Clone + PartialEq + Send + Sync + 'static {
     type Reply: Serialize + DeserializeOwned + Send + Sync + 'static;
 
     /// The name that identifies this type of request in `lazy::entry::handle_message`.
@@ -86,16 +86,25 @@ pub struct Response<R: Request> {
 
 /// A value that a web worker computes from a request. When the request changes, the old computation
 /// is canceled and a new one starts.
-#[derive(Clone, Copy)]
 pub struct WorkerResource<R: Request> {
     latest: RwSignal<Option<Arc<Response<R>>>>,
     /// Whether `latest` is too old to show while waiting for the current response.
     is_stale: RwSignal<bool>,
-    has_failed: RwSignal<bool>,
+    /// The most recent request that could not be computed.
+    failed: RwSignal<Option<R>>,
     request: Memo<Option<R>>,
     in_flight: StoredValue<Option<R>>,
     worker: StoredValue<Option<Worker>, LocalStorage>,
 }
+
+// Deriving these would require them of the request.
+impl<R: Request> Clone for WorkerResource<R> {
+    fn clone(&self) -> Self {
+        *self
+    }
+}
+
+impl<R: Request> Copy for WorkerResource<R> {}
 
 impl<R: Request> WorkerResource<R> {
     /// Creates the resource. No worker starts while the request is `None`.
@@ -103,7 +112,7 @@ impl<R: Request> WorkerResource<R> {
         let resource = WorkerResource {
             latest: RwSignal::new(None),
             is_stale: RwSignal::new(false),
-            has_failed: RwSignal::new(false),
+            failed: RwSignal::new(None),
             request,
             in_flight: StoredValue::new(None),
             worker: StoredValue::new_local(None),
@@ -140,7 +149,7 @@ impl<R: Request> WorkerResource<R> {
     /// Returns the response to the current request, if it has arrived.
     pub fn current(self) -> Option<Arc<Response<R>>> {
         let request = self.request.get();
-        self.latest.get().filter(|response| Some(response.request) == request)
+        self.latest.get().filter(|response| Some(&response.request) == request.as_ref())
     }
 
     /// Returns the current response. For a short time after the request changes, falls back to the
@@ -155,7 +164,7 @@ impl<R: Request> WorkerResource<R> {
 
     /// Returns whether the current request failed.
     pub fn has_failed(self) -> bool {
-        self.has_failed.get()
+        self.failed.read().is_some() && *self.failed.read() == *self.request.read()
     }
 
     /// Returns the text to display while there is no response: an error message if the worker
@@ -197,15 +206,19 @@ impl<R: Request> WorkerResource<R> {
             .read_value()
             .as_ref()
             .is_some_and(|worker| worker.handle.post_message(&message).is_ok());
-        self.in_flight.set_value(if is_sent { Some(request) } else { None });
-        self.has_failed.set(!is_sent);
+        if is_sent {
+            self.in_flight.set_value(Some(request));
+            self.failed.set(None);
+        } else {
+            self.failed.set(Some(request));
+        }
     }
 
     fn receive(self, json: Option<String>) {
         let reply = json.and_then(|json| serde_json::from_str(&json).ok());
         let Some((request, reply)) = self.in_flight.get_value().zip(reply) else {
-            self.stop();
-            return self.has_failed.set(true);
+            self.failed.set(self.in_flight.get_value());
+            return self.stop();
         };
         self.in_flight.set_value(None);
         self.latest.set(Some(Arc::new(Response { request, reply })));

@@ -320,3 +320,92 @@ test("the page says when its result is no longer that of the pasted text", async
   await paste(page).fill("x = 1;");
   await expect(page).toHaveURL(/check\.html$/);
 });
+
+const status = (page: Page) => page.locator("#answer [aria-busy=false] #status");
+
+/** Opens the section for CI in the current report, and returns its snippets. */
+async function ciSnippets(page: Page) {
+  const section = page.locator("#answer [aria-busy=false] details", { hasText: "Run this check in CI" });
+  await section.locator("summary").click();
+  return section.locator("pre");
+}
+
+const FLAGS = `- --leader-elect-lease-duration=15s
+- --leader-elect-renew-deadline=10s
+- --leader-elect-retry-period=2s`;
+
+const WATCHDOG = "RLock lock = redisson.getLock(name);\nlock.lock();";
+
+const HAZELCAST = 'FencedLock lock = hazelcast.getCPSubsystem().getLock("a");\nlock.lock();';
+
+test("the command for CI carries a setting that was changed in the form", async ({ page }) => {
+  await page.goto("check.html");
+  await paste(page).fill(FLAGS);
+  await field(page, "Longest outage").fill("3");
+  await select(page, "ReleaseOnCancel").selectOption("true");
+  await expect(headline(page)).toHaveText("Two leaders can be active at the same time.");
+  await expect(status(page)).toHaveText("Failed.");
+  await expect(await ciSnippets(page)).toHaveText(["locksim check FILE shutdown=release outage=3"]);
+});
+
+test("one of several locks gets a comment for CI", async ({ page }) => {
+  await page.goto("check.html");
+  await paste(page).fill(JOBS);
+  await field(page, "Longest work").fill("10m");
+  await expect(status(page)).toHaveText("Failed.");
+  await expect(await ciSnippets(page)).toHaveText(["// locksim: work=10m", "locksim check FILE"]);
+});
+
+test("a pass that depends on a guess has to be confirmed, and the command then states the value", async ({ page }) => {
+  await page.goto("check.html?work=10m&pause=5");
+  await paste(page).fill(WATCHDOG);
+  await expect(status(page)).toHaveText("Not confirmed.");
+  await expect(headline(page)).toHaveText(/^If the unconfirmed values are right/);
+  await expect(page.locator("#answer")).toContainText(/may change lockWatchdogTimeout \(30.s\)/);
+  await page.getByRole("button", { name: "Confirm this value" }).click();
+  await expect(status(page)).toHaveText("Passed.");
+  await expect(page.locator("#answer")).toBeFocused();
+  await expect(await ciSnippets(page)).toHaveText(["locksim check FILE lease=30 work=10m pause=5"]);
+});
+
+test("a report does not stay beside a text whose lock is not modeled", async ({ page }) => {
+  await page.goto("check.html?work=10m");
+  await paste(page).fill(WATCHDOG);
+  await expect(status(page)).toHaveText("Passed.");
+  await paste(page).fill("");
+  await expect(page.locator(".excerpt")).toHaveCount(0);
+  await paste(page).fill(HAZELCAST);
+  await expect(page.locator("#paste-status")).toContainText("A Hazelcast lock. Not checked");
+  await expect(page.locator("#answer h2")).toHaveText("How the check works");
+});
+
+test("pasting a lock that is not modeled removes a shared report, and Back restores that", async ({ page }) => {
+  await openChecker(page, "library=redisson&work=10m");
+  await paste(page).fill(HAZELCAST);
+  await expect(page.locator("#answer h2")).toHaveText("How the check works");
+  await page.goBack();
+  await expect(headline(page)).toHaveText(/^The lock outlasts/);
+  await expect(page.locator("#answer")).toContainText("differ from your text");
+});
+
+test("a job's requirements do not carry over to a leader", async ({ page }) => {
+  await openChecker(page, "library=shedlock&lease=10m&every=1h&work=5m&skew=2&outage=3");
+  await paste(page).fill(FLAGS);
+  await expect(page).toHaveURL(/\?library=client-go&outage=3$/);
+  await expect(status(page)).toHaveText("Passed.");
+});
+
+test("a text whose comment the command would reject gets no report until it is corrected", async ({ page }) => {
+  await page.goto("check.html");
+  for (const [comment, message] of [
+    ["# locksim: wrok=45", "Did you mean work?"],
+    ['"""locksim: work=45"""', "Line 1: This line seems to be meant for the checker"],
+  ]) {
+    await paste(page).fill(`${comment}\nr.lock('a', timeout=30)`);
+    await expect(page.getByRole("alert")).toContainText(message);
+    await expect(page.locator("#answer h2")).toHaveText("Your text has a mistake.");
+  }
+  await paste(page).fill("# locksim: work=45\nr.lock('a', timeout=30)");
+  await expect(status(page)).toHaveText("Failed.");
+  await expect(page.getByRole("alert")).toBeEmpty();
+});

@@ -24,7 +24,9 @@ pub use requirements::{PROTECTS_KEY, RequirementKey, Requirements, STORE_KEY, St
 pub use setting::{
     Setting, changed_settings, differs_from_default, has_effect, is_configurable, relevant_settings,
 };
-pub use url::{ALLOW_KEY, ASSUMED, LONGEST_GAP_KEY, UNKNOWN, UNMODELED_KEY, keys_in};
+pub use url::{
+    ALLOW_KEY, ASSUMED, LONGEST_GAP_KEY, SYMPTOM_KEY, UNKNOWN, UNMODELED_KEY, UNSTATED, keys_in,
+};
 
 use crate::finding_id::FindingId;
 
@@ -51,7 +53,7 @@ static SCENARIO_KEYS: &[&Key] = &[
 ];
 
 /// Returns the simulator's URL parameters that describe the lock.
-fn lock_keys() -> impl Iterator<Item = &'static Key> {
+pub(crate) fn lock_keys() -> impl Iterator<Item = &'static Key> {
     KEYS.iter().copied().filter(|key| key.affects_run() && !SCENARIO_KEYS.contains(key))
 }
 
@@ -187,8 +189,8 @@ impl CheckQuery {
         query.with_settings(query.lock)
     }
 
-    /// Switches to another lock, keeping the requirements and all settings that describe the user's
-    /// system rather than the lock.
+    /// Switches to another lock, keeping the requirements that apply to it and all settings that
+    /// describe the user's system rather than the lock.
     #[must_use]
     pub fn with_lock(self, lock: Params) -> CheckQuery {
         let CheckQuery { requirements, symptom, theme, .. } = self;
@@ -226,7 +228,14 @@ impl CheckQuery {
             .settings()
             .into_iter()
             .filter(|setting| !setting.has_default() && !is_kept(setting));
-        CheckQuery { unknown: open.map(|setting| setting.key).collect(), ..next }
+        let requirements = next.applicable(requirements);
+        CheckQuery { unknown: open.map(|setting| setting.key).collect(), requirements, ..next }
+    }
+
+    /// Returns those of `requirements` that apply to this lock.
+    pub fn applicable(&self, requirements: Requirements) -> Requirements {
+        let inapplicable = RequirementKey::ALL.iter().filter(|key| !self.is_applicable(**key));
+        inapplicable.fold(requirements, |kept, key| kept.with(*key, None))
     }
 
     /// Returns the query for a lock of which only the name is known. Most operators leave the

@@ -86,6 +86,11 @@ pub struct Requirements {
 }
 
 impl Requirements {
+    /// Returns the names of the URL parameters of all fields.
+    pub fn names() -> impl Iterator<Item = &'static str> {
+        RequirementKey::KEYWORDS.iter().copied().chain([PROTECTS_KEY, STORE_KEY])
+    }
+
     /// Returns the value for `key`, if one was given.
     pub fn get(mut self, key: RequirementKey) -> Option<Duration> {
         *self.field_mut(key)

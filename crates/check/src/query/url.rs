@@ -10,8 +10,8 @@ use locksim_params::{
 };
 
 use super::{
-    CheckQuery, KeySet, PROTECTS_KEY, RequirementKey, STORE_KEY, Setting, Store, default_lock,
-    lock_keys,
+    CheckQuery, KeySet, PROTECTS_KEY, RequirementKey, Requirements, STORE_KEY, Setting, Store,
+    default_lock, lock_keys,
 };
 
 /// The name of the URL parameter for [`CheckQuery::longest_gap`].
@@ -23,6 +23,9 @@ pub const UNKNOWN: &str = "unknown";
 /// The value of a lock setting in [`CheckQuery::assumed`].
 pub const ASSUMED: &str = "assumed";
 
+/// The value of a requirement that is not stated, which withdraws the one in a comment.
+pub const UNSTATED: &str = "unstated";
+
 /// The name of the URL parameter for [`CheckQuery::unmodeled`].
 pub const UNMODELED_KEY: &str = "unmodeled";
 
@@ -30,7 +33,7 @@ pub const UNMODELED_KEY: &str = "unmodeled";
 pub const ALLOW_KEY: &str = "allow";
 
 /// The name of the URL parameter for [`CheckQuery::symptom`].
-const SYMPTOM_KEY: &str = "symptom";
+pub const SYMPTOM_KEY: &str = "symptom";
 
 /// Returns the lock settings that a query string mentions.
 pub fn keys_in(text: &str) -> KeySet {
@@ -108,6 +111,10 @@ impl CheckQuery {
             setting.or([&schema::LIBRARY, &schema::THEME].into_iter().find(is_named))
         {
             parser.parse_key(key, value);
+        } else if value == UNSTATED
+            && let Some(name) = Requirements::names().find(|name| *name == current)
+        {
+            parser.mark_seen(name);
         } else if let Some(key) = RequirementKey::from_keyword(current) {
             let parsed = parser.parse_extra_key(key.keyword(), &RequirementKey::KIND, value);
             self.requirements = self.requirements.with(key, parsed.and_then(Value::duration));
@@ -222,6 +229,18 @@ impl CheckQuery {
         self.requirements = requirements.protecting(requirements.protects.or(implied));
     }
 
+    /// Returns the `key=value` pair for a setting, whose value may be [`UNKNOWN`] or [`ASSUMED`].
+    pub fn setting_pair(&self, key: &Key) -> String {
+        let value = if self.unknown.contains(key) {
+            UNKNOWN.into()
+        } else if self.assumed.contains(key) {
+            ASSUMED.into()
+        } else {
+            key.kind.print(self.lock.get(key))
+        };
+        [key.name, "=", &value].concat()
+    }
+
     /// Returns the shortest equivalent query string, without a leading question mark.
     pub fn print(&self) -> String {
         let library = self.lock.library().map(|library| library.id);
@@ -235,13 +254,9 @@ impl CheckQuery {
         };
         let mut pairs = vec![lock];
         for key in lock_keys() {
-            let value = (key.get)(&current);
-            if self.unknown.contains(key) {
-                pairs.push(pair(key.name, UNKNOWN));
-            } else if self.assumed.contains(key) {
-                pairs.push(pair(key.name, ASSUMED));
-            } else if value != (key.get)(&defaults) || self.requires(key) {
-                pairs.push(pair(key.name, &key.kind.print(value)));
+            let is_open = self.unknown.contains(key) || self.assumed.contains(key);
+            if is_open || (key.get)(&current) != (key.get)(&defaults) || self.requires(key) {
+                pairs.push(self.setting_pair(key));
             }
         }
         if let Some(gap) = self.longest_gap {

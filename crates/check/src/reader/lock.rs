@@ -3,7 +3,7 @@
 use std::ops::{Range, RangeInclusive};
 
 use locksim_model::{Duration, ServiceKind};
-use locksim_params::library::syntax::{ConfigSyntax, OptionSyntax, Reach, Unmodeled};
+use locksim_params::library::syntax::{ConfigSyntax, Dialect, OptionSyntax, Reach, Unmodeled};
 use locksim_params::library::{LibraryId, LibrarySpec, SET_NX};
 use locksim_params::{Key, Keyword, Params, schema};
 
@@ -35,6 +35,14 @@ impl LockKind {
     /// Returns the display name.
     pub fn name(self) -> &'static str {
         self.library.map_or("Redis SET NX", |library| library.spec().name)
+    }
+
+    /// Returns the `key=value` pair that names the library, or else the service.
+    pub fn pair(self) -> String {
+        match self.library {
+            Some(id) => format!("library={}", id.keyword()),
+            None => "service=redis".into(),
+        }
     }
 
     /// Returns whether `lock` has the library and the service of this kind.
@@ -78,6 +86,8 @@ pub enum Role {
 pub struct FoundLock {
     /// How the lock is written.
     pub kind: LockKind,
+    /// The language of the text.
+    pub(super) dialect: Dialect,
     /// Whether the text has the lock itself, or may belong to one in another text.
     pub role: Role,
     /// The number of earlier locks of the same kind in the text.
@@ -174,10 +184,7 @@ impl Reading {
 impl FoundLock {
     /// Returns the lock's settings as a query string, without those in `except`.
     pub fn query_string(&self, except: KeySet) -> String {
-        let mut query = match self.kind.library {
-            Some(id) => format!("library={}", id.keyword()),
-            None => "service=redis".into(),
-        };
+        let mut query = self.kind.pair();
 
         let schedule = self.reading(&schema::EVERY);
         let read = self.readings.iter().filter_map(|reading| {
@@ -220,6 +227,19 @@ impl FoundLock {
             .filter(|reading| reading.key.is_none_or(|key| !except.contains(key)));
         let added = kept.filter_map(|reading| reading.adds);
         KeywordSet::EMPTY.with(self.unmodeled.iter().filter(is_open).chain(added))
+    }
+
+    /// Returns the line above which the lock's `locksim:` comment belongs, from 1.
+    pub fn first_line(&self) -> usize {
+        *self.lines.start()
+    }
+
+    /// Returns what starts a line comment in the lock's language.
+    pub fn comment_sign(&self) -> &'static str {
+        match self.dialect {
+            Dialect::Python | Dialect::Yaml => "#",
+            Dialect::Go | Dialect::Java | Dialect::JavaScript | Dialect::Php => "//",
+        }
     }
 
     /// Returns the lock's settings, without any requirements.

@@ -547,6 +547,7 @@ impl<'a> Scan<'a> {
         FoundLock {
             signature: [source.before(site.name, 2), name].join(" "),
             kind: self.kind,
+            dialect: source.dialect,
             defaults: self.defaults(),
             has_client: self.has_client(),
             contested: KeySet::default(),

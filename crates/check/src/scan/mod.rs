@@ -12,8 +12,8 @@ pub use sources::{Message, SourceFile, Sources};
 
 use crate::adviser::{Assessment, LockStatus, WarningPolicy, assess_with_provenance};
 use crate::input::Input;
-use crate::query::{CheckQuery, Requirements, keys_in};
-use crate::reader::{FoundLock, OtherLock, StrayComment};
+use crate::query::{CheckQuery, KeySet, Requirements, keys_in};
+use crate::reader::{Document, FoundLock, OtherLock, ReadError, StrayComment};
 use crate::symptoms::symptom_info;
 use crate::text::Report;
 use crate::text::excerpt::describe_stray_comment;
@@ -45,11 +45,30 @@ impl ScanOptions {
         }
     }
 
+    /// Returns whether `files` have a single call that may be a lock, and the pairs name its library
+    /// or service, which confirms that it is one.
+    fn names_only_lock_of(&self, files: &[SourceFile]) -> bool {
+        let locks: Vec<&FoundLock> = files.iter().flat_map(|file| &file.document.locks).collect();
+        self.names_lock() && matches!(locks[..], [lock] if lock.kind.describes(&self.stated.lock))
+    }
+
     /// Returns whether the pairs name a library or a service.
     fn names_lock(&self) -> bool {
         form_urlencoded::parse(self.pairs.as_bytes())
             .any(|(name, _)| name == schema::LIBRARY.name || name == schema::SERVICE.name)
     }
+}
+
+/// Returns the locks that a scan finds in `text` by itself, after joining their parts.
+///
+/// # Errors
+///
+/// Fails if the text is too long or has too many locks.
+pub fn read_pasted(text: &str) -> Result<Document, ReadError> {
+    let mut files = [SourceFile::read("your text", "", text)?];
+    join::join_parts(&mut files);
+    let [file] = files;
+    Ok(file.document)
 }
 
 /// The outcome of a whole scan. Each variant's value is the exit code of `locksim check`.
@@ -91,9 +110,8 @@ pub struct CheckedLock<'a> {
 impl CheckedLock<'_> {
     /// Returns the `key=value` pairs that would confirm the guesses on which the lock's pass depends.
     pub fn confirmations(&self) -> Vec<String> {
-        let lock = &self.input.query.lock;
-        let keys = self.report.unconfirmed.keys();
-        keys.map(|key| format!("{}={}", key.name, key.kind.print(lock.get(key)))).collect()
+        let confirmed = CheckQuery { assumed: KeySet::default(), ..self.input.query };
+        self.report.unconfirmed.keys().map(|key| confirmed.setting_pair(key)).collect()
     }
 }
 
@@ -130,7 +148,9 @@ impl<'a> ScanResult<'a> {
     /// is no lock and nothing has gone wrong, a single file is looked up as an error message.
     pub fn of_files(options: &'a ScanOptions, sources: &'a mut Sources) -> ScanResult<'a> {
         let mut messages = sources.messages.clone();
-        messages.extend(sources.files.iter_mut().flat_map(SourceFile::drop_ambiguous_locks));
+        if !options.names_only_lock_of(&sources.files) {
+            messages.extend(sources.files.iter_mut().flat_map(SourceFile::drop_ambiguous_locks));
+        }
         messages.extend(join::join_parts(&mut sources.files));
 
         let files = &sources.files;

@@ -2,12 +2,18 @@
 
 use std::ops::Range;
 
+use locksim_params::Notice;
+
 use super::form::format_setting_for_prose;
+use crate::input::Input;
 use crate::query::Setting;
-use crate::reader::{Document, FoundLock, Reading, StrayReason};
+use crate::reader::{Document, FoundLock, Reading, StrayComment, StrayReason};
 
 /// The number of bytes that are shown on either side of a setting, and of the setting itself.
 const CONTEXT_LEN: usize = 90;
+
+/// The number of unmodeled locks, or of stray comments, that a message lists.
+const MAX_LISTED: usize = 5;
 
 /// The answer for a lock that is recognized but not modeled.
 pub const NOT_MODELED: &str = "Not checked, because this lock is not modeled.";
@@ -77,7 +83,6 @@ pub fn describe_stray_comment(reason: StrayReason) -> &'static str {
 
 /// Says which locks were found. Returns an empty string if there are none.
 pub fn describe_found(document: &Document) -> String {
-    const MAX_LISTED: usize = 5;
     let modeled = match &document.locks[..] {
         [] => None,
         [lock] => Some(format!("We found one lock that uses {}.", lock.kind.name())),
@@ -88,10 +93,25 @@ pub fn describe_found(document: &Document) -> String {
         .iter()
         .take(MAX_LISTED)
         .map(|other| format!("Line {}: {}. {NOT_MODELED}", other.line, other.description));
-    let comments = document.stray_comments.iter().take(MAX_LISTED).map(|comment| {
-        format!("Line {}: {}", comment.line, describe_stray_comment(comment.reason))
-    });
-    modeled.into_iter().chain(others).chain(comments).collect::<Vec<String>>().join(" ")
+    modeled.into_iter().chain(others).collect::<Vec<String>>().join(" ")
+}
+
+/// Says why the command line would reject `input`, whose text has the content `document`. Returns
+/// nothing if it would not, or if the input is about another lock than those in the text.
+pub fn describe_mistakes(input: &Input, document: &Document) -> Vec<String> {
+    if input.found.is_none() {
+        return Vec::new();
+    }
+
+    let describe = |notice: Notice| match notice {
+        Notice::ContradictsCode { .. } => notice.message(),
+        _ => format!("In your locksim comment: {}", notice.message()),
+    };
+    let mut mistakes: Vec<String> = input.mistakes().into_iter().map(describe).collect();
+    for &StrayComment { line, reason } in document.stray_comments.iter().take(MAX_LISTED) {
+        mistakes.push(format!("Line {line}: {}", describe_stray_comment(reason)));
+    }
+    mistakes
 }
 
 /// Returns a label that tells a lock from the others in its text.

@@ -5,6 +5,7 @@
 
 mod answer;
 mod changes;
+mod ci;
 mod conditions;
 pub mod excerpt;
 mod findings;
@@ -13,11 +14,13 @@ pub mod lookup;
 mod omissions;
 mod recipes;
 mod recommendations;
+mod status;
 mod table;
 mod tradeoffs;
 
 pub use answer::describe_reason;
 pub use changes::{describe_change, duration_name};
+pub use ci::CiStep;
 pub use conditions::Conditions;
 pub use findings::FindingText;
 use locksim_model::{AbortPolicy, ClientId};
@@ -28,6 +31,7 @@ use locksim_view::text::limits::{ASSUMPTIONS, caveats};
 pub use omissions::OmissionList;
 pub use recommendations::ConstantUsage;
 use serde::{Deserialize, Serialize};
+pub use status::{ConfirmationText, status_label};
 pub use table::{Cell, Row};
 
 use crate::adviser::{

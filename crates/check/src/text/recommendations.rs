@@ -1,6 +1,6 @@
 //! The report's fix and its advice.
 
-use locksim_analysis::assumption::can_renewal_end_hold;
+use locksim_analysis::assumption::{Assumption, Condition, can_renewal_end_hold};
 use locksim_model::limits::LimitValue;
 use locksim_model::{Duration, JobTrigger};
 use locksim_params::library::{NoteTopic, SymptomId, Unit};
@@ -346,6 +346,17 @@ pub fn advice_texts(assessment: &Assessment, findings: &[FindingText]) -> Vec<Ad
             let title = "For the outage, you can accept the restart instead.";
             texts.push(AdviceText::manual(title, reason));
         }
+    }
+
+    let failover = Requirement::FailoverTime;
+    let needs_standby = current.is_stated(failover)
+        && current
+            .assumptions(failover)
+            .contains(&Assumption::Condition(Condition::RunningStandby));
+    if needs_standby && current.has_errors() {
+        let title = "Run a second replica on another node, unless you already do.";
+        let reason = "Otherwise nothing takes over from a failed node until its pod is replaced, whatever the durations are.";
+        texts.push(AdviceText::manual(title, reason));
     }
     texts
 }

@@ -183,8 +183,13 @@ fn known_message_in_log_line_matches_library_and_symptom() {
             let line =
                 format!("2026-01-02T03:04:05Z ERROR [main] {} by node id: 4711", message.text);
             let found = look_up(&line).expect("line should be long enough to look up");
-            let check = found.matches[0].apply_to(&query("work=3"));
-            assert!(found.is_certain && check.requirements.work.is_some(), "{line}");
+            let check = found.matches[0].apply_to(&query("work=3&pause=2"));
+            assert!(found.is_certain && check.requirements.pause.is_some(), "{line}");
+            assert_eq!(
+                check.requirements.work.is_none(),
+                check.lock.workload.is_leader(),
+                "{line}"
+            );
             assert_eq!(
                 (check.lock.library, check.symptom),
                 (Some(library.id), Some(message.symptom))
@@ -194,7 +199,7 @@ fn known_message_in_log_line_matches_library_and_symptom() {
     assert_eq!(
         lookup_queries("error: leader election lost").1,
         [
-            "library=client-go&lease=assumed&interval=assumed&deadline=assumed&work=3&symptom=leader-election-lost"
+            "library=client-go&lease=assumed&interval=assumed&deadline=assumed&symptom=leader-election-lost"
         ]
     );
 }

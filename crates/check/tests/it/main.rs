@@ -5,9 +5,11 @@ mod diagram;
 mod findings;
 mod form;
 mod libraries;
+mod page;
 mod properties;
 mod reader;
 mod report;
+mod status;
 mod support;
 mod terms;
 

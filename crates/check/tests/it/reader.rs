@@ -13,18 +13,7 @@ use locksim_test_support::{run_query, sample, seconds, sweep};
 use proptest::collection::vec;
 use proptest::prelude::any;
 
-use crate::support::query;
-
-/// A text, and the query of each lock in it.
-struct Config {
-    text: &'static str,
-    expected: &'static str,
-}
-
-fn configs() -> impl Iterator<Item = Config> {
-    let sections = include_str!("configs.txt").split("\n=== ").skip(1);
-    sections.filter_map(|it| it.split_once('\n')).map(|(expected, text)| Config { text, expected })
-}
+use crate::support::{Config, configs, query};
 
 fn locks(text: &str) -> Vec<FoundLock> {
     read(text).expect("the text should be short").locks
@@ -288,7 +277,7 @@ fn comment_that_contradicts_the_code_does_not_replace_its_value() {
 #[test]
 fn answers_are_kept_for_the_same_lock_only() {
     let (input, _) = Input::new(locks("r.lock('a', timeout=X)").pop(), "lease=45&work=3");
-    assert_eq!(input.command(), "locksim check FILE lease=45 work=3");
+    assert_eq!(input.overrides(), "lease=45&work=3");
     let source = |text| input.with_found(locks(text).remove(0)).source(&schema::LEASE);
     assert_eq!(source("r.lock('a', timeout=X, sleep=1)"), ValueSource::Stated);
     assert_eq!(source("r.lock('b', timeout=Y)"), ValueSource::Unknown);
@@ -577,12 +566,6 @@ fn exercise_hostile_text(len: usize) {
 fn text_that_is_too_long_or_has_too_many_locks_is_rejected() {
     assert_eq!(read(&"x".repeat(MAX_TEXT_LEN + 1)), Err(ReadError::TooLong));
     assert_eq!(read(&"@SchedulerLock() void a() {}\n".repeat(101)), Err(ReadError::TooManyLocks));
-}
-
-#[test]
-fn command_for_ci_does_not_override_the_file() {
-    let (input, _) = Input::new(locks("r.lock('a', timeout=5)").pop(), "lease=70&work=45");
-    assert_eq!(input.command(), "locksim check FILE work=45");
 }
 
 /// Returns `text` with each argument or value that decides a duration or a count of `lock` replaced

@@ -1,16 +1,29 @@
 //! Helpers and random inputs for the checker's tests.
 
-use locksim_check::adviser::{Assessment, FindingId, assess};
+use locksim_check::adviser::{Assessment, FindingId, WarningPolicy, assess};
 use locksim_check::query::{CheckQuery, Requirements, Setting, default_lock, keys_in};
+use locksim_check::scan::{ScanOptions, ScanResult, SourceFile, Sources};
 use locksim_check::text::Report;
 use locksim_model::{Duration, ServiceKind, StorageCheckKind, WorkloadKind};
 use locksim_params::library::LibraryId;
 use locksim_params::{Params, PoolMode, RenewalChoice, Resolved, ShutdownMode};
 use locksim_test_support::{millis, sample};
 use locksim_view::Resource;
+use proptest::collection::vec;
 use proptest::option;
 use proptest::prelude::{Strategy, any};
 use proptest::sample::select;
+
+/// A text, and the query of each lock in it.
+pub struct Config {
+    pub text: &'static str,
+    pub expected: &'static str,
+}
+
+pub fn configs() -> impl Iterator<Item = Config> {
+    let sections = include_str!("configs.txt").split("\n=== ").skip(1);
+    sections.filter_map(|it| it.split_once('\n')).map(|(expected, text)| Config { text, expected })
+}
 
 pub fn query(text: &str) -> CheckQuery {
     let (query, notices) = CheckQuery::parse(text);
@@ -74,6 +87,47 @@ pub fn report_text(text: &str) -> String {
     let report =
         serde_json::to_string(&Report::of(&assessment(text))).expect("report should serialize");
     report.replace('\u{a0}', " ")
+}
+
+/// Returns `text` with `comment` on a line of its own above line `number`, counted from 1.
+pub fn with_line_above(text: &str, number: usize, comment: &str) -> String {
+    let mut lines: Vec<&str> = text.lines().collect();
+    lines.insert(number - 1, comment);
+    lines.join("\n")
+}
+
+/// Scans `files`, which are named `0`, `1` and so on, and passes the result to `inspect`.
+pub fn scan<T>(files: &[&str], pairs: &str, inspect: impl FnOnce(&ScanResult) -> T) -> T {
+    let options = ScanOptions::new(pairs.into(), WarningPolicy::Allow).expect(pairs);
+    if files.is_empty() {
+        return inspect(&ScanResult::of_pairs(&options));
+    }
+
+    let mut sources = Sources::default();
+    for (index, text) in files.iter().enumerate() {
+        let mut file = SourceFile::read(&index.to_string(), "", text).expect("the text is short");
+        file.path = Some(file.name.clone().into());
+        sources.files.push(file);
+    }
+    inspect(&ScanResult::of_files(&options, &mut sources))
+}
+
+/// Picks among alternatives, by consuming a list of random numbers.
+pub struct Dice(std::vec::IntoIter<usize>);
+
+impl Dice {
+    /// Returns an endless series of dice, which depends only on the seed of the tests.
+    pub fn series() -> impl Iterator<Item = Dice> {
+        sample(vec(0..1_000_000_usize, 100)).map(|rolls| Dice(rolls.into_iter()))
+    }
+
+    pub fn below(&mut self, count: usize) -> usize {
+        self.0.next().expect("a test needs at most 100 rolls") % count
+    }
+
+    pub fn pick<T: Clone>(&mut self, all: &[T]) -> T {
+        all[self.below(all.len())].clone()
+    }
 }
 
 fn durations(all: &'static [u64]) -> impl Strategy<Value = Duration> {

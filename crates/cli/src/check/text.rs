@@ -2,12 +2,14 @@
 //! the fix.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ffi::OsStr;
+use std::path::Path;
 
 use annotate_snippets::{AnnotationKind, Group, Level, Renderer, Snippet};
 use locksim_check::adviser::{Evaluation, Finding, PossibleCause, RequirementStatusKind, Severity};
 use locksim_check::input::ValueSource;
 use locksim_check::query::{RequirementKey, Setting};
-use locksim_check::reader::{COMMENT_MARKER, Reading};
+use locksim_check::reader::{COMMENT_MARKER, FoundLock, Reading};
 use locksim_check::scan::{CheckedLock, ScanResult, SourceFile};
 use locksim_check::text::excerpt::NOT_MODELED;
 use locksim_check::text::form::{
@@ -70,7 +72,7 @@ fn confirmation(locks: &[CheckedLock]) -> Option<String> {
     } else {
         let comment = |lock: &CheckedLock| {
             let (file, found) = lock.file.zip(lock.input.found.as_ref())?;
-            let start = comment_start(file).map(|start| format!("{start} {COMMENT_MARKER}"));
+            let start = comment_start(file, found).map(|start| format!("{start} {COMMENT_MARKER}"));
             let start =
                 start.unwrap_or("JSON has no comments, so check this file alone with".into());
             Some(format!(
@@ -89,16 +91,13 @@ fn confirmation(locks: &[CheckedLock]) -> Option<String> {
     list(&title, &lines)
 }
 
-/// Returns what starts a line comment in the language of `file`, or `None` for JSON.
-fn comment_start(file: &SourceFile) -> Option<&'static str> {
-    const WITH_HASH: [&str; 8] = ["j2", "py", "service", "sh", "tmpl", "tpl", "yaml", "yml"];
-    let extension = file.name.rsplit('.').next().unwrap_or_default();
-    if extension == "json" {
-        None
-    } else if WITH_HASH.contains(&extension) {
-        Some("#")
-    } else {
-        Some("//")
+/// Returns what starts a line comment above `lock` in `file`, or `None` for JSON.
+fn comment_start(file: &SourceFile, lock: &FoundLock) -> Option<&'static str> {
+    match Path::new(&file.name).extension().and_then(OsStr::to_str) {
+        Some("json") => None,
+        // The options in a configuration file do not always show that it is one.
+        Some("j2" | "service" | "sh" | "tmpl" | "tpl" | "yaml" | "yml") => Some("#"),
+        Some(_) | None => Some(lock.comment_sign()),
     }
 }
 

@@ -261,3 +261,27 @@ fn readme_shows_the_output_of_its_check() {
     assert!(readme.contains(&format!("```text\n{printed}```")), "{printed}");
     assert_eq!(output.status.code(), Some(1));
 }
+
+#[test]
+fn json_has_the_status_of_the_lock_and_of_each_requirement() {
+    let lock = "library=redis-py&lease=30&work=40&pause=10&wait=60&skew=1";
+    let (code, report) = run_check(&format!("{lock}&allow=lease-shorter-than-work"));
+    let statuses = ["work", "pause", "wait", "skew", "outage"]
+        .map(|name| report["requirements"][name]["status"].clone());
+    assert_eq!((code, &report["status"]), (Some(1), &json!("failed")));
+    assert_eq!(json!(statuses), json!(["accepted", "missed", "met", "not-checked", null]));
+
+    for (query, code, status, guesses) in [
+        ("library=redisson&work=10m&pause=5", 0, "passed", json!([])),
+        ("library=redisson&lease=assumed&work=10m&pause=5", 2, "unconfirmed", json!(["lease"])),
+        ("library=redisson&lease=assumed&work=10m&pause=50", 2, "incomplete", json!(["lease"])),
+        ("library=redisson&lease=unknown", 2, "not-checked", json!([])),
+    ] {
+        let (actual, report) = run_check(query);
+        let pause = &report["requirements"]["pause"];
+        assert_eq!(
+            (actual, &report["status"], &pause["guesses"]),
+            (Some(code), &json!(status), &guesses)
+        );
+    }
+}

@@ -12,7 +12,7 @@ use serde_json::Value;
 use super::{BINARY, text};
 
 /// Writes `files` to `folder`, and checks that folder from within.
-fn scan(folder: &Path, files: &[(&str, &str)], arguments: &[&str]) -> Output {
+pub fn scan(folder: &Path, files: &[(&str, &str)], arguments: &[&str]) -> Output {
     for (name, text) in files {
         let path = folder.join(name);
         fs::create_dir_all(path.with_file_name(""))
@@ -239,4 +239,29 @@ fn file_name_cannot_issue_a_command_to_a_ci_log() {
         "{printed}"
     );
     assert!(!printed.contains("::error") && !printed.contains("##["), "{printed}");
+}
+
+#[test]
+fn file_beyond_a_limit_fails_a_scan_only_if_it_has_a_lock_or_a_comment() {
+    let lock = "r.lock('b', timeout=30)\n";
+    let filler = "x = 1\n".repeat(200_000);
+    let docstring = format!("\"\"\"\n{}\"\"\"\n", "Some words.\n".repeat(100_000));
+    let large_files = [
+        ("many.py", format!("import redis\n{}", lock.repeat(101)), 2),
+        ("first.py", format!("import redis\n{lock}{filler}"), 2),
+        ("last.py", format!("import redis\n{filler}{lock}"), 2),
+        ("documented.py", format!("import redis\n{docstring}{lock}"), 2),
+        ("comment.py", format!("{filler}# locksim: work=90s\n"), 2),
+        ("tests/comment.py", format!("{filler}# locksim: work=90s\n"), 2),
+        ("script", format!("{filler}# locksim: work=90s\n"), 2),
+        ("plain.py", format!("import redis\n{filler}"), 0),
+        ("tests/lock.py", format!("import redis\n{filler}{lock}"), 0),
+    ];
+    for (name, content, status) in large_files {
+        let folder = tempfile::tempdir().expect("a temporary folder");
+        let good = "import redis\n# locksim: work=5s\nr.lock('a', timeout=30)";
+        let output = scan(folder.path(), &[("good.py", good), (name, &content)], &[".", "work=5s"]);
+        let is_named = text(&output.stderr).contains(&format!("error: {name}"));
+        assert_eq!((output.status.code(), is_named), (Some(status), status == 2), "{name}");
+    }
 }
