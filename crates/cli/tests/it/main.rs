@@ -5,6 +5,7 @@ mod ordinary;
 mod run;
 mod scan;
 mod search;
+mod stored;
 
 use std::process::{Command, Output};
 
