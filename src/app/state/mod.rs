@@ -5,6 +5,7 @@
 
 pub mod cards;
 pub mod drag;
+pub mod keyed;
 pub mod mode;
 pub mod panels;
 pub mod player;

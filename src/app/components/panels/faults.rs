@@ -21,6 +21,7 @@ use crate::app::browser;
 use crate::app::components::field::Menu;
 use crate::app::context::{use_navigator, use_panels, use_player, use_run, use_url};
 use crate::app::controllers::navigator::Navigator;
+use crate::app::state::keyed::KeyedSignal;
 use crate::app::state::panels::Panel;
 use crate::app::state::url::Change;
 
@@ -31,13 +32,13 @@ struct Editor {
     controls: FaultControls,
     /// The faults of the run, with the time at which each one starts.
     times: Memo<FaultTimes>,
-    /// The validation errors for the user's most recent edit.
-    errors: RwSignal<Vec<String>>,
+    /// The validation errors for the user's most recent edit of the current run.
+    errors: KeyedSignal<Resolved, Vec<String>>,
 }
 
 impl Editor {
     fn apply(self, change: Change, run: Resolved) {
-        self.errors.set(Vec::new());
+        self.errors.clear();
         self.navigator.edit(change, |params| *params = *run.params());
     }
 
@@ -90,7 +91,7 @@ pub fn Faults(
         }
     });
 
-    let errors = RwSignal::new(Vec::new());
+    let errors = KeyedSignal::new(move || url.run());
     let editor = Editor { navigator, controls, times, errors };
     let count = Memo::new(move |_| times.with(|times| times.faults().count()));
     let is_full = move || times.with(|times| times.with_fault(next_default_fault(times)).is_none());
@@ -107,8 +108,8 @@ pub fn Faults(
             </For>
             <li hidden=move || { count.get() > 0 }>"No faults yet."</li>
         </ul>
-        <ul class="errors" role="alert" hidden=move || errors.with(Vec::is_empty)>
-            {move || errors.get().into_iter().map(|text| view! { <li>{text}</li> }).collect_view()}
+        <ul class="errors" role="alert" hidden=move || errors.get().is_none()>
+            {move || errors.get().into_iter().flatten().map(|text| view! { <li>{text}</li> }).collect_view()}
         </ul>
         <p class="row" hidden=move || bounds.is_some() && is_full()>
             <button class="btn" data-id="add-fault" disabled=is_full on:click=add>
@@ -330,6 +331,7 @@ fn SecondsInput(
                 size=move || printed().len().max(1).to_string()
                 aria-label=label
                 prop:value=printed
+                on:input=move |_| editor.errors.clear()
                 on:change=change
                 on:click:target=move |event| browser::select_input_text(&event.target())
             />
@@ -363,6 +365,7 @@ fn FaultTextArea(editor: Editor) -> impl IntoView {
                 autocapitalize="off"
                 aria-label="Comma-separated list of faults"
                 prop:value=printed
+                on:input=move |_| errors.clear()
                 on:change:target=move |event| enter(event.target().value())
             ></textarea>
             <p class="small">"Examples: "<code translate="no">{faults::describe_allowed()}</code>"."</p>
