@@ -1,152 +1,85 @@
 //! The search for faults that violate a property.
 
-use std::time::Duration;
+mod job;
 
+use std::sync::Arc;
+
+use job::{Requester, SearchJob, SearchReport, SearchState};
 use leptos::prelude::*;
-use locksim_model::search::{self, Bounds, FaultKinds};
+use locksim_model::search::{Bounds, FaultKinds};
 use locksim_model::{FaultKind, Property};
-use locksim_params::{AnalysisKind, AnalysisRequest, Keyword, Resolved};
+use locksim_params::{AnalysisKind, AnalysisRequest, Keyword};
 use locksim_view::text::search::{
-    SearchSummary, answer_label, describe_bounds, format_run_count, summarize_bounds,
+    answer_label, describe_bounds, format_run_count, summarize_bounds,
 };
 use locksim_view::text::{fault_names, property_clause};
 
-use crate::app::browser;
-use crate::app::context::{use_navigator, use_panels, use_url};
-use crate::app::controllers::navigator::Navigator;
-use crate::app::state::panels::Panel;
-use crate::app::state::url::{Change, UrlState};
-use crate::app::tasks::slices::run_in_slices;
-use locksim_view::diagram::Placement;
-
-#[derive(Clone, Copy, PartialEq)]
-enum Status {
-    Idle,
-    Running,
-    Stopped,
-    Done,
-}
-
-/// A resumable search and its input.
-struct Job {
-    input: (Resolved, Bounds),
-    search: search::Search,
-}
-
-/// The most recently started search.
-type LastJob = StoredValue<Option<Job>, LocalStorage>;
+use crate::app::context::{use_navigator, use_url};
+use crate::app::state::url::Change;
 
 /// The controls for the fault search: the start button, the result and the search bounds.
 #[component]
 pub fn Search() -> impl IntoView {
     let url = use_url();
-    let panels = use_panels();
-    let navigator = use_navigator();
 
     let run = Memo::new(move |_| url.run());
     let defaults =
         Memo::new(move |_| Bounds::new(Property::worst_for(run.get().setup().workload.kind())));
     let bounds = RwSignal::new(defaults.get_untracked());
     Effect::watch(move || defaults.get(), move |defaults, _, _| bounds.set(*defaults), false);
-
-    let status = RwSignal::new(Status::Idle);
-    let progress = RwSignal::new(0.0);
-    let job = LastJob::new_local(None);
-    // Closing the panel suspends the search.
-    Effect::new(move || {
-        if status.get() == Status::Running && panels.is_open(Panel::Faults) {
-            run_job(job, status, progress);
-        }
-    });
-    // Starts a new search, or resumes the last search if the run and bounds are unchanged.
-    let start = move || {
-        let input = (run.get_untracked(), bounds.get_untracked());
-        if job.read_value().as_ref().is_none_or(|job| job.input != input) {
-            job.set_value(Some(Job {
-                input,
-                search: search::Search::from_space(input.0.search_space(input.1)),
-            }));
-            progress.set(0.0);
-        }
-        status.set(Status::Running);
-    };
-    let is_running = move || status.get() == Status::Running;
+    let job = SearchJob::new(bounds.read_only());
 
     // Start searching immediately if the URL requests it.
-    let error = RwSignal::new(None);
-    if let Some(request) = url.query_untracked().view.analysis
-        && request.kind == AnalysisKind::Search
-    {
-        match request.parse_options() {
-            Ok(_) if request.options_text().is_empty() => {}
-            Ok(requested) => bounds.set(requested),
-            Err(message) => error.set(Some(message)),
+    let request =
+        move || url.query().view.analysis.filter(|request| request.kind == AnalysisKind::Search);
+    if let Some(request) = untrack(request) {
+        if !request.options_text().is_empty()
+            && let Ok(requested) = request.parse_options()
+        {
+            bounds.set(requested);
         }
-        start();
+        job.start(Requester::Url);
     }
-    // A search that the URL starts leaves the linked run in place.
-    let is_requested = StoredValue::new(false);
-    Effect::new(move || {
-        if status.get() == Status::Done && is_requested.get_value() {
-            untrack(|| present_result(url, navigator, job));
+    let request_error = move || {
+        // The message says that the search uses the default bounds.
+        if bounds.get() != defaults.get() {
+            return None;
         }
-    });
+        request()?.parse_options::<Bounds>().err()
+    };
+
+    let is_running = move || job.is_running();
     let on_click = move |_| {
         if untrack(is_running) {
-            return status.set(Status::Stopped);
+            return job.stop();
         }
-        error.set(None);
-        is_requested.set_value(true);
         url.update_view(|view| {
             view.analysis = AnalysisRequest::from_options(&bounds.get_untracked())
         });
-        start();
+        job.start(Requester::User);
+    };
+    let result = move || match job.state()? {
+        SearchState::Running(_) => None,
+        SearchState::Stopped(report) => {
+            let runs = format_run_count(report.runs);
+            let preface = format!("Stopped after {runs}. The result is preliminary. ");
+            Some(view! { <SearchResult preface report /> })
+        }
+        SearchState::Done(report) => Some(view! { <SearchResult report /> }),
     };
     view! {
-        {move || error.get().map(|message| view! { <p class="notice" role="alert">{message}</p> })}
+        {move || request_error().map(|message| view! { <p class="notice" role="alert">{message}</p> })}
         <p class="row">
             <button class="btn" on:click=on_click>{move || if is_running() { "Stop" } else { "Find a fault that breaks this" }}</button>
-            <Show when=is_running><progress max="1" prop:value=progress aria-label="Search progress"></progress></Show>
+            <Show when=is_running><progress max="1" prop:value=move || job.progress() aria-label="Search progress"></progress></Show>
             <span class="small">{move || summarize_bounds(&run.get().search_space(bounds.get()))}</span>
         </p>
-        <div class="search-result" role="status">{move || result_view(url, navigator, job, status.get())}</div>
+        <div class="search-result" role="status">{result}</div>
         <details>
             <summary>"Search bounds"</summary>
             <BoundsForm bounds />
             <p class="small">{move || describe_bounds(&run.get(), bounds.get())}</p>
         </details>
-    }
-}
-
-/// Advances the search until it is done or the current reactive owner is cleaned up.
-fn run_job(job: LastJob, status: RwSignal<Status>, progress: RwSignal<f64>) {
-    run_in_slices(
-        Duration::ZERO,
-        job,
-        |job, steps| job.write_value().as_mut().is_some_and(|job| job.search.advance(steps)),
-        move |job, is_done| {
-            progress
-                .set(job.read_value().as_ref().map_or(0.0, |job| job.search.progress().fraction));
-            if is_done {
-                status.set(Status::Done);
-            }
-        },
-    );
-}
-
-/// Shows the counterexample in the timeline, if there is one, and scrolls the result into view.
-fn present_result(url: UrlState, navigator: Navigator, job: LastJob) {
-    let found = job
-        .read_value()
-        .as_ref()
-        .filter(|job| job.input.0 == url.run())
-        .and_then(|job| job.input.0.reproduce(&job.search.result().counterexample?));
-    if let Some(found) = found.filter(|found| found.setup() != url.run().setup()) {
-        navigator.edit(Change::Step, |params| *params = *found.params());
-    }
-    // An embedded figure must not scroll its host page.
-    if url.place() == Placement::Page {
-        request_animation_frame(|| browser::scroll_into_view(".search-result"));
     }
 }
 
@@ -209,45 +142,25 @@ fn BoundsForm(bounds: RwSignal<Bounds>) -> impl IntoView {
     }
 }
 
-/// Renders the search result. The result is hidden unless the page shows the run that was searched
-/// or the counterexample that was found.
-fn result_view(
-    url: UrlState,
-    navigator: Navigator,
-    job: LastJob,
-    status: Status,
-) -> Option<impl IntoView + use<>> {
-    let ((run, bounds), result) = match status {
-        Status::Idle | Status::Running => return None,
-        Status::Stopped | Status::Done => {
-            job.read_value().as_ref().map(|job| (job.input, job.search.result()))?
-        }
-    };
-    let summary = SearchSummary::new(&run, bounds, &result);
-    let shown = url.run();
-    let found = summary.counterexample;
-    if shown != run && Some(shown) != found {
-        return None;
-    }
+/// The answer of a search, with a button that switches between the run that was searched and its
+/// counterexample.
+#[component]
+fn SearchResult(#[prop(optional)] preface: String, report: Arc<SearchReport>) -> impl IntoView {
+    let url = use_url();
+    let navigator = use_navigator();
 
-    let stopped = if status == Status::Stopped {
-        Some(format!(
-            "Stopped after {}. The result is preliminary. ",
-            format_run_count(result.runs)
-        ))
-    } else {
-        None
-    };
-    let switch = found.filter(|found| *found != run).map(|found| {
-        let (note, label, other) = if shown == found {
-            (" The timeline shows this run. ", "Back to your run", run)
-        } else {
-            (" ", "Show this run", found)
+    let searched = report.searched;
+    let switch = report.other_run().map(|found| {
+        let is_shown = move || url.run() == found;
+        let on_click = move |_| {
+            let other = if untrack(is_shown) { searched } else { found };
+            navigator.edit(Change::Step, |params| *params = *other.params());
         };
-        let on_click = move |_| navigator.edit(Change::Step, |params| *params = *other.params());
-        view! { {note} <button class="txt" on:click=on_click>{label}</button> }
+        view! {
+            {move || if is_shown() { " The timeline shows this run. " } else { " " }}
+            <button class="txt" on:click=on_click>{move || if is_shown() { "Back to your run" } else { "Show this run" }}</button>
+        }
     });
-    Some(
-        view! { <p>{stopped} <b>{answer_label(summary.answer)}</b> ": " {summary.description} {switch}</p> },
-    )
+    let summary = &report.summary;
+    view! { <p>{preface} <b>{answer_label(summary.answer)}</b> ": " {summary.description.clone()} {switch}</p> }
 }
