@@ -5,27 +5,37 @@ use leptos::prelude::*;
 use leptos::task::spawn_local;
 
 use crate::app::browser::clipboard::copy;
+use crate::app::state::keyed::KeyedSignal;
 
 /// How long the button confirms a copy, in milliseconds.
 const CONFIRMATION_MS: u32 = 2_500;
 
-/// A button that copies `text`, and says on itself that it did.
+/// The outcome of an attempt to write to the clipboard.
+#[derive(Clone, Copy, PartialEq)]
+enum CopyOutcome {
+    Copied,
+    Denied,
+}
+
+/// A button that copies `text`, and says on itself that it did, until the text changes.
 #[component]
 pub fn CopyButton(label: &'static str, text: Signal<String>) -> impl IntoView {
-    let is_copied = RwSignal::new(false);
-    let is_denied = RwSignal::new(false);
+    let outcome = KeyedSignal::new(move || text.get());
     let on_click = move |_| {
         let copied = copy(&text.get_untracked());
+        let report = outcome.setter();
         spawn_local(async move {
-            let is_allowed = copied.await;
-            is_copied.set(is_allowed);
-            is_denied.set(!is_allowed);
+            if !copied.await {
+                return report(CopyOutcome::Denied);
+            }
+            report(CopyOutcome::Copied);
             TimeoutFuture::new(CONFIRMATION_MS).await;
-            is_copied.set(false);
+            outcome.clear();
         });
     };
+    let is_copied = move || outcome.get() == Some(CopyOutcome::Copied);
     let warning = move || {
-        if !is_denied.get() {
+        if outcome.get() != Some(CopyOutcome::Denied) {
             return None;
         }
         Some(view! {
@@ -34,7 +44,7 @@ pub fn CopyButton(label: &'static str, text: Signal<String>) -> impl IntoView {
     };
 
     view! {
-        <button class="btn copy" aria-live="polite" on:click=on_click>{move || if is_copied.get() { "✓ Copied" } else { label }}</button>
+        <button class="btn copy" aria-live="polite" on:click=on_click>{move || if is_copied() { "✓ Copied" } else { label }}</button>
         {warning}
     }
 }

@@ -8,7 +8,7 @@ use gif::GifExport;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use locksim_model::{Duration, Time};
-use locksim_params::{Query, ResolvedQuery, ViewOptions};
+use locksim_params::{Query, Resolved, ResolvedQuery, ViewOptions};
 use locksim_view::diagram::{self, Placement, Scene, Theme};
 use locksim_view::embed::{EmbedOptions, Host};
 use locksim_view::export;
@@ -21,7 +21,11 @@ use crate::app::components::copy_button::CopyButton;
 use crate::app::context::{
     use_mode, use_navigator, use_panels, use_playback, use_run, use_timeline, use_url,
 };
+use crate::app::state::keyed::KeyedSignal;
 use crate::app::state::url::Change;
+
+/// The message about the last export or import, which belongs to the query that it saved or loaded.
+type TransferStatus = KeyedSignal<ResolvedQuery, String>;
 
 /// An export format.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -94,7 +98,7 @@ fn Exports(choices: RwSignal<EmbedOptions>) -> impl IntoView {
     let timeline = use_timeline();
     let mode = use_mode();
 
-    let status = RwSignal::new(String::new());
+    let status = TransferStatus::new(move || url.query());
     if let Some(quiz) = url.query_untracked().view.quiz {
         choices.write().question = Some(quiz.subject);
     }
@@ -111,11 +115,12 @@ fn Exports(choices: RwSignal<EmbedOptions>) -> impl IntoView {
         let [label, name, extension] = format.names();
         let save = move |_| {
             let run_url = run_url();
+            let report = status.setter();
             spawn_local(async move {
                 let scene = run.scene_untracked();
                 let query = url.query_untracked();
                 let name = export::file_name(query.run(), extension);
-                status.set(match format.export(&scene, &query, &run_url).await {
+                report(match format.export(&scene, &query, &run_url).await {
                     Ok(blob) => download(&name, &blob),
                     Err(error) => error.into(),
                 });
@@ -126,12 +131,14 @@ fn Exports(choices: RwSignal<EmbedOptions>) -> impl IntoView {
 
     // Offer embedding only on the main page, because a figure may be unable to reach the site.
     let is_page = url.place() == Placement::Page;
+    // The figure's options depend on the run, which an import or Back can replace.
+    let embedded_run = move || if is_page { Some(url.run()) } else { None };
     view! {
         <p class="share on-site">
             <input type="text" readonly prop:value=run_url aria-label="Link to this run" />
             <CopyButton label="Copy link" text=Signal::derive(run_url) />
         </p>
-        {is_page.then(|| view! { <Embed shown choices /> })}
+        <For each=embedded_run key=Resolved::print children=move |_| view! { <Embed shown choices /> } />
         <h3>"Download"</h3>
         <div class="downloads" role="group" aria-label="Download" inert=move || run.is_pending()>
             <GifExport status />
@@ -139,14 +146,14 @@ fn Exports(choices: RwSignal<EmbedOptions>) -> impl IntoView {
             {is_page.then(|| view! { <SingleFile shown choices status /> })}
         </div>
         <details><summary>"Open a saved run"</summary><ImportRun status /></details>
-        <p class="status" role="status">{status}</p>
+        <p class="status" role="status">{move || status.get()}</p>
     }
 }
 
 /// The controls for importing a run that was saved as JSON. The user can select a file, drop a file
 /// or paste the text.
 #[component]
-fn ImportRun(status: RwSignal<String>) -> impl IntoView {
+fn ImportRun(status: TransferStatus) -> impl IntoView {
     let url = use_url();
     let playback = use_playback();
     let navigator = use_navigator();

@@ -14,6 +14,7 @@ use locksim_view::text::format_approx;
 use wasm_bindgen::JsCast as _;
 use wasm_bindgen_futures::JsFuture;
 
+use super::TransferStatus;
 use crate::app::browser;
 use crate::app::browser::download::{blob, download};
 use crate::app::components::copy_button::CopyButton;
@@ -169,18 +170,19 @@ pub fn GuideEmbed() -> impl IntoView {
 pub fn SingleFile(
     shown: Memo<ResolvedQuery>,
     choices: RwSignal<EmbedOptions>,
-    status: RwSignal<String>,
+    status: TransferStatus,
 ) -> impl IntoView {
     let save = move |_| {
         let run = shown.get_untracked();
         let choices = choices.get_untracked();
-        status.set("Loading the simulator …".into());
+        let report = status.setter();
+        report("Loading the simulator …".into());
         spawn_local(async move {
             let file = (fetch_text("v1/single.html").await)
                 .and_then(|template| single_file(&template, &current_site_url(), &run, &choices))
                 .ok_or("Failed to load v1/single.html from this site. Try again.")
                 .and_then(|html| blob(html.as_bytes(), "text/html"));
-            status.set(
+            report(
                 file.map_or_else(Into::into, |file| download(&file_name(run.run(), "html"), &file)),
             );
         });

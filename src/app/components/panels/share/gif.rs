@@ -7,12 +7,13 @@ use locksim_view::diagram::{Scene, animation_frames};
 use locksim_view::export::{Gif, file_name};
 use web_sys::Blob;
 
+use super::TransferStatus;
 use crate::app::browser::download::{EXPORT_FAILED_TEXT, blob, download, rasterize};
 use crate::app::context::{use_run, use_url};
 
 /// The export button, which reports its progress in `status`.
 #[component]
-pub fn GifExport(status: RwSignal<String>) -> impl IntoView {
+pub fn GifExport(status: TransferStatus) -> impl IntoView {
     let url = use_url();
     let run = use_run();
     let is_busy = StoredValue::new(false);
@@ -21,12 +22,13 @@ pub fn GifExport(status: RwSignal<String>) -> impl IntoView {
             return;
         }
         is_busy.set_value(true);
-        status.set("Rendering the animation …".into());
+        let report = status.setter();
+        report("Rendering the animation …".into());
 
         let scene = run.scene_untracked();
         let name = file_name(url.query_untracked().run(), "gif");
         spawn_local(async move {
-            status.set(encode(&scene).await.map_or_else(Into::into, |file| download(&name, &file)));
+            report(encode(&scene).await.map_or_else(Into::into, |file| download(&name, &file)));
             is_busy.set_value(false);
         });
     };
