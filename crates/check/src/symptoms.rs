@@ -1,7 +1,10 @@
-//! The possible causes of each symptom.
+//! The log messages that are recognized, and the possible causes of each symptom.
 
-use locksim_params::library::SymptomId;
+use locksim_params::library::{LibraryId, SymptomId};
 use serde::{Deserialize, Serialize};
+
+/// The character that stands for any text in a log message, such as an address or an ID.
+pub const VARIABLE_PART: char = '…';
 
 /// A symptom that users observe when their lock fails.
 pub struct SymptomInfo {
@@ -11,6 +14,9 @@ pub struct SymptomInfo {
     pub lock_query: &'static str,
     /// Log messages that no real run has recorded, each with the query string of its lock.
     pub other_messages: &'static [(&'static str, &'static str)],
+    /// The wordings of other versions, and the lines that are logged around these messages, each
+    /// with the query string of its lock. The symptoms page shows them only on request.
+    pub message_variants: &'static [(&'static str, &'static str)],
     /// The usual causes, most common first. Not every lock can have each of them.
     pub causes: &'static [SymptomCause],
 }
@@ -78,6 +84,7 @@ pub fn symptom_info(id: SymptomId) -> SymptomInfo {
         title,
         lock_query,
         other_messages: other_messages(id),
+        message_variants: message_variants(id),
         causes,
     };
     match id {
@@ -169,6 +176,7 @@ fn other_messages(id: SymptomId) -> &'static [(&'static str, &'static str)] {
             ("Can't update locks", "library=redisson"),
         ],
         SymptomId::SessionExpired => &[
+            ("KeeperErrorCode = Session expired", "library=curator"),
             ("Session has expired", "service=zookeeper"),
             ("Lock lost, killing child", "service=consul"),
             ("mutex: session is expired", "library=etcd"),
@@ -181,3 +189,94 @@ fn other_messages(id: SymptomId) -> &'static [(&'static str, &'static str)] {
         | SymptomId::ForeignRelease => &[],
     }
 }
+
+fn message_variants(id: SymptomId) -> &'static [(&'static str, &'static str)] {
+    match id {
+        // These are from client-go's `leaderelection.go`. Each needs more than its first words,
+        // because package managers fail to update lock files, and the kubelet its node's Lease.
+        SymptomId::LeaderElectionLost => &[
+            ("Failed to update lock: … leases", "library=client-go"),
+            ("Failed to update lock: … context deadline exceeded", "library=client-go"),
+            ("leaderelection.go:…] Failed to update lock", "library=client-go"),
+            ("leaderelection.go:…] Failed to update lease", "library=client-go"),
+            ("Failed to update lock optimistically", "library=client-go"),
+            // Some versions have this misspelling.
+            ("Failed to update lock optimitically", "library=client-go"),
+            ("Failed to update lease optimistically", "library=client-go"),
+            ("error retrieving resource lock", "library=client-go"),
+        ],
+        // This is from Patroni's `ha.py`.
+        SymptomId::PrimaryDemoted => &[("failed to update leader lock", "library=patroni")],
+        // These are from ZooKeeper's Java client, which Curator wraps.
+        SymptomId::SessionExpired => &[
+            ("KeeperException$SessionExpiredException", "library=curator"),
+            ("Unable to reconnect to ZooKeeper service, session … has expired", "library=curator"),
+        ],
+        SymptomId::WaiterGivesUp
+        | SymptomId::JobRanTwice
+        | SymptomId::LockNotOwned
+        | SymptomId::PgBouncer
+        | SymptomId::JobStopped
+        | SymptomId::Stuck
+        | SymptomId::RenewalFailed
+        | SymptomId::TwoHolders
+        | SymptomId::ForeignRelease => &[],
+    }
+}
+
+/// A rule that a library enforces on its settings.
+pub struct ValidationRule {
+    /// The library that has the rule.
+    pub library: LibraryId,
+    /// The messages with which the library reports a violation.
+    pub messages: &'static [&'static str],
+    /// The rule and its reason, in one or two sentences.
+    pub text: &'static str,
+}
+
+/// The rules whose messages are recognized.
+pub static VALIDATION_RULES: &[ValidationRule] = &[
+    ValidationRule {
+        library: LibraryId::ClientGo,
+        messages: &["leaseDuration must be greater than renewDeadline"],
+        text: "LeaseDuration must exceed RenewDeadline, so that a leader that cannot renew steps down before another takes over.",
+    },
+    ValidationRule {
+        library: LibraryId::ClientGo,
+        messages: &["renewDeadline must be greater than retryPeriod"],
+        text: "RenewDeadline must exceed 1.2 times RetryPeriod, so that a leader can retry a renewal before it steps down.",
+    },
+    ValidationRule {
+        library: LibraryId::ClientGo,
+        messages: &[
+            "leaseDuration must be greater than zero",
+            "renewDeadline must be greater than zero",
+            "retryPeriod must be greater than zero",
+        ],
+        text: "All three durations must be positive, and LeaderElectionConfig has no defaults for them.",
+    },
+    ValidationRule {
+        library: LibraryId::ShedLock,
+        messages: &["lockAtLeastFor is longer than lockAtMostFor"],
+        text: "lockAtLeastFor must not exceed lockAtMostFor, because the lock would expire before its minimum hold ends.",
+    },
+    ValidationRule {
+        library: LibraryId::ShedLock,
+        messages: &["KeepAliveLockProvider with lockAtMostFor shorter than"],
+        text: "KeepAliveLockProvider needs a lockAtMostFor of at least 30 s. It renews after half of that, which leaves the other half for delays.",
+    },
+    ValidationRule {
+        library: LibraryId::NodeRedlock,
+        messages: &["at least 100ms greater than the automaticExtensionThreshold"],
+        text: "The duration must exceed automaticExtensionThreshold by 100 ms, because using() renews whenever only that threshold is left.",
+    },
+    ValidationRule {
+        library: LibraryId::Patroni,
+        messages: &[
+            "can't be smaller than 20, adjusting",
+            "can't be smaller than 3, adjusting",
+            "can't be smaller than 1, adjusting",
+        ],
+        text: "ttl, retry_timeout and loop_wait must be at least 20 s, 3 s and 1 s, so Patroni uses that minimum instead of your value.",
+    },
+];

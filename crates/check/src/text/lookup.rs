@@ -7,7 +7,7 @@ use locksim_view::text::service_name;
 
 use super::form::lock_name;
 use crate::query::{CheckQuery, default_lock};
-use crate::symptoms::symptom_info;
+use crate::symptoms::{VALIDATION_RULES, VARIABLE_PART, symptom_info};
 
 /// Tools that the simulator does not model, and the lock service that each tool usually uses.
 const OTHER_TOOLS: [(&str, Option<ServiceKind>); 19] = [
@@ -32,52 +32,12 @@ const OTHER_TOOLS: [(&str, Option<ServiceKind>); 19] = [
     ("Quartz", None),
 ];
 
-/// The messages with which libraries reject their settings, each with the rule and its reason.
-const RULE_MESSAGES: [(LibraryId, &[&str], &str); 7] = [
-    (
-        LibraryId::ClientGo,
-        &["leaseDuration must be greater than renewDeadline"],
-        "LeaseDuration must exceed RenewDeadline, so that a leader that cannot renew steps down before another takes over.",
-    ),
-    (
-        LibraryId::ClientGo,
-        &["renewDeadline must be greater than retryPeriod"],
-        "RenewDeadline must exceed 1.2 times RetryPeriod, so that a leader can retry a renewal before it steps down.",
-    ),
-    (
-        LibraryId::ClientGo,
-        &[
-            "leaseDuration must be greater than zero",
-            "renewDeadline must be greater than zero",
-            "retryPeriod must be greater than zero",
-        ],
-        "All three durations must be positive, and LeaderElectionConfig has no defaults for them.",
-    ),
-    (
-        LibraryId::ShedLock,
-        &["lockAtLeastFor is longer than lockAtMostFor"],
-        "lockAtLeastFor must not exceed lockAtMostFor, because the lock would expire before its minimum hold ends.",
-    ),
-    (
-        LibraryId::ShedLock,
-        &["KeepAliveLockProvider with lockAtMostFor shorter than"],
-        "KeepAliveLockProvider needs a lockAtMostFor of at least 30 s. It renews after half of that, which leaves the other half for delays.",
-    ),
-    (
-        LibraryId::NodeRedlock,
-        &["at least 100ms greater than the automaticExtensionThreshold"],
-        "The duration must exceed automaticExtensionThreshold by 100 ms, because using() renews whenever only that threshold is left.",
-    ),
-    (
-        LibraryId::Patroni,
-        &[
-            "can't be smaller than 20, adjusting",
-            "can't be smaller than 3, adjusting",
-            "can't be smaller than 1, adjusting",
-        ],
-        "ttl, retry_timeout and loop_wait must be at least 20 s, 3 s and 1 s, so Patroni uses that minimum instead of your value.",
-    ),
-];
+/// The introduction to a result that rests on a known message.
+pub const KNOWN_MESSAGE_TEXT: &str = "We recognize this message.";
+
+/// The introduction to results that rest only on single words.
+pub const SHARED_WORDS_TEXT: &str =
+    "We do not recognize this message. These results only share some words with it.";
 
 /// The lock that stands for any lease with a timeout: a server expires it, and nothing renews it.
 const GENERIC_LEASE: &str = "service=etcd&renew=off";
@@ -159,6 +119,15 @@ fn normalize(text: &str) -> String {
     words.fold(" ".into(), |all: String, word| all + &word.to_lowercase() + " ")
 }
 
+/// Returns whether the normalized text `words` has the fixed parts of `message`, in their order.
+fn contains_message(words: &str, message: &str) -> bool {
+    let rest = message.split(VARIABLE_PART).map(normalize).try_fold(words, |rest, part| {
+        // The space after one part may also be the space before the next.
+        rest.get(rest.find(&part)? + part.len() - 1..)
+    });
+    rest.is_some()
+}
+
 fn parse_lock(query: &str) -> Params {
     CheckQuery::parse(query).0.lock
 }
@@ -173,9 +142,10 @@ fn known_messages() -> impl Iterator<Item = (&'static str, Match)> {
             .map(move |message| (message.text, Match::new(lock, Some(message.symptom))))
     });
     let others = SymptomId::ALL.iter().flat_map(|&id| {
-        symptom_info(id)
-            .other_messages
+        let info = symptom_info(id);
+        info.other_messages
             .iter()
+            .chain(info.message_variants)
             .map(move |(text, lock)| (*text, Match::new(parse_lock(lock), Some(id))))
     });
     library_messages.chain(others)
@@ -200,12 +170,10 @@ pub fn unsupported_tool(text: &str) -> Option<(&'static str, String)> {
 /// Returns the library whose validation error `text` contains, and the rule with its reason.
 pub fn violated_rule(text: &str) -> Option<(LibraryId, &'static str)> {
     let words = searched_part(text);
-    for (library, messages, rule) in RULE_MESSAGES {
-        if messages.iter().any(|message| words.contains(&normalize(message))) {
-            return Some((library, rule));
-        }
-    }
-    None
+    let rule = VALIDATION_RULES
+        .iter()
+        .find(|rule| rule.messages.iter().any(|message| contains_message(&words, message)))?;
+    Some((rule.library, rule.text))
 }
 
 /// Looks up a log line or tool name. Returns `None` if `text` is too short to match.
@@ -221,10 +189,10 @@ pub fn look_up(text: &str) -> Option<LookupResult> {
     }
 
     let quoted = known_messages()
-        .filter(|(message, _)| typed.contains(&normalize(message)))
+        .filter(|(message, _)| contains_message(&typed, message))
         .map(|(_, candidate)| candidate)
         .collect();
-    if let Some(found) = LookupResult::of("We recognize this message.", quoted) {
+    if let Some(found) = LookupResult::of(KNOWN_MESSAGE_TEXT, quoted) {
         return Some(LookupResult { is_certain: found.matches.len() == 1, ..found });
     }
 
@@ -251,9 +219,7 @@ pub fn look_up(text: &str) -> Option<LookupResult> {
         if let Some(found) = LookupResult::of("Choose the best match.", name_matches(&typed)) {
             return Some(found);
         }
-        let message =
-            "We do not recognize this message. These results only share some words with it.";
-        if let Some(found) = LookupResult::of(message, fuzzy_matches(&typed)) {
+        if let Some(found) = LookupResult::of(SHARED_WORDS_TEXT, fuzzy_matches(&typed)) {
             return Some(found);
         }
     }

@@ -5,6 +5,7 @@ mod diagram;
 mod findings;
 mod form;
 mod libraries;
+mod lookup;
 mod page;
 mod properties;
 mod reader;

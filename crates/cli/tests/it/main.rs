@@ -1,6 +1,7 @@
 //! End-to-end tests of the `locksim` binary.
 
 mod check;
+mod messages;
 mod ordinary;
 mod run;
 mod scan;
