@@ -70,7 +70,7 @@ impl Input {
         let comment = found.as_ref().map_or("", |lock| &lock.comment);
         let stated = Input::merge_pairs(comment, overrides);
         let mut keys = keys_in(&stated);
-        let read = found.as_ref().map(|lock| lock.query_string(keys)).unwrap_or_default();
+        let read = found.as_ref().map(|lock| lock.query_string(&stated)).unwrap_or_default();
         let (mut query, mut notices) = CheckQuery::parse(&Input::merge_pairs(&read, &stated));
         if notices.is_empty() {
             notices = query
@@ -117,19 +117,28 @@ impl Input {
     /// Returns whether the user has stated a value that differs from the one in their text, so that
     /// an edit of the text would be that of another lock.
     pub fn contradicts_text(&self) -> bool {
-        self.found.as_ref().is_some_and(|lock| {
-            let read = lock.query();
-            // The code that renews a lock has durations of its own, which we do not read.
-            let renews = self.query.run().setup().has_renewals();
-            let is_known = |key: &&Key| {
-                *key == &schema::RENEW && renews
-                    || !read.unknown.contains(key) && lock.reading(key).is_some()
-            };
-            self.stated
-                .keys()
-                .filter(is_known)
-                .any(|key| read.lock.get(key) != self.query.lock.get(key))
-        })
+        self.limits_endless_wait()
+            || self.found.as_ref().is_some_and(|lock| {
+                let read = lock.query();
+                // The code that renews a lock has durations of its own, which we do not read.
+                let renews = self.query.run().setup().has_renewals();
+                let is_known = |key: &&Key| {
+                    *key == &schema::RENEW && renews
+                        || !read.unknown.contains(key) && lock.reading(key).is_some()
+                };
+                self.stated
+                    .keys()
+                    .filter(is_known)
+                    .any(|key| read.lock.get(key) != self.query.lock.get(key))
+            })
+    }
+
+    /// Returns whether the user has stated a time limit for a job whose code waits without one.
+    pub fn limits_endless_wait(&self) -> bool {
+        let lock = &self.query.lock;
+        self.found.as_ref().is_some_and(|found| found.waits_forever)
+            && lock.workload.is_scheduled()
+            && lock.max_wait.is_some()
     }
 
     /// Returns the readings, in any file, whose durations differ from those that the user has stated.
@@ -137,11 +146,12 @@ impl Input {
         let differs = |reading: &&Reading| {
             let Some(key) = reading.key else { return false };
             let is_same_option = key != &schema::LEASE || !self.has_moved_lease();
+            // Another duration beyond the model's range has to be checked as a shorter one.
+            let long_wait = if key == &schema::MAX_WAIT { reading.unsupported } else { None };
+            let read = reading.duration().or(long_wait);
             self.source(key) == ValueSource::Stated
                 && is_same_option
-                && reading
-                    .duration()
-                    .is_some_and(|read| Some(read) != self.query.lock.get(key).duration())
+                && read.is_some_and(|read| Some(read) != self.query.lock.get(key).duration())
         };
         let readings =
             self.found.iter().flat_map(|lock| lock.readings.iter().chain(&lock.candidates));
@@ -178,7 +188,7 @@ impl Input {
             long_wait_ms: long_wait.map(Duration::as_millis),
             guesses: self.guesses(),
             contested: self.found.as_ref().map(|lock| lock.contested).unwrap_or_default(),
-            overrides_text: !self.overridden_values().is_empty(),
+            overrides_text: !self.overridden_values().is_empty() || self.limits_endless_wait(),
         }
     }
 

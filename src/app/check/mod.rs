@@ -124,11 +124,13 @@ impl CheckState {
 
         self.chosen.set(None);
         self.input.set(Arc::new(self.current_input().without_text()));
-        // The answer for another lock must not pass for that of a text in which we find none.
-        if !is_empty && self.has_input.get_untracked() {
+        // A report goes with its text, and must not pass for that of a text without a known lock.
+        let is_outdated = previous.is_some() || !is_empty;
+        if is_outdated && self.has_input.get_untracked() {
             browser::set_query_string("", self.last_typed_key.get_value() != Some(PASTE_KEY));
             self.last_typed_key.set_value(Some(PASTE_KEY));
             self.has_input.set(false);
+            self.field_errors.write().clear();
             self.notices.write().clear();
         }
     }

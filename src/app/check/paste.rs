@@ -3,7 +3,7 @@
 use gloo_timers::callback::Timeout;
 use leptos::html::Textarea;
 use leptos::prelude::*;
-use locksim_check::reader::FoundLock;
+use locksim_check::reader::{Document, FoundLock};
 use locksim_check::scan::read_pasted;
 use locksim_check::text::excerpt::{
     EXAMPLES, Example, ExcerptLine, Fragment, Mark, describe_found, describe_lock, excerpt,
@@ -32,8 +32,7 @@ pub fn PasteBox(check: CheckState) -> impl IntoView {
         let result = read_pasted(&text);
         let error = result.as_ref().err().copied();
         let document = result.unwrap_or_default();
-        let has_found_nothing =
-            error.is_none() && document.locks.is_empty() && document.others.is_empty();
+        let has_found_nothing = error.is_none() && document == Document::default();
         let lookup = if has_found_nothing { look_up(&text) } else { None };
 
         status.set(match (&lookup, error) {

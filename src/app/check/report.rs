@@ -61,13 +61,17 @@ pub fn Answer(check: CheckState, response: Arc<Response<ReportRequest>>) -> impl
     let limits = report.limits.into_iter().map(|LinkedText { text, .. }| text);
     let sentences: Vec<String> =
         limits.chain(report.results).filter(|text| *text != headline).collect();
-    let scope = if report.rows.is_empty() { None } else { Some(" Only timing was checked.") };
+    let scope = if report.rows.is_empty() { "" } else { " Only timing was checked." };
+    let mut paragraphs =
+        error.iter().map(|error| error.explanation.clone()).chain([sentences.join(" ") + scope]);
+    let first = paragraphs.next();
+    let second = paragraphs.next();
 
     view! {
         {differs_from_text.then(|| view! { <p class="small">"This result is for the values in the form, which differ from your text."</p> })}
         <h2 class="cap" data-tone=error.is_some().then_some("failure")>{headline}</h2>
-        {error.map(|error| view! { <p>{error.explanation}</p> })}
-        <p><b id="status">{status_label(report.status)}</b> " " {sentences.join(" ")} {scope}</p>
+        <p><b id="status">{status_label(report.status)}</b> " " {first}</p>
+        {second.map(|text| view! { <p>{text}</p> })}
         <Confirmation check query guesses=report.unconfirmed />
         <ConditionList conditions=report.conditions.answer />
         {report.unchecked.into_iter().map(|entry| view! { <UncheckedItem check query entry /> }).collect_view()}

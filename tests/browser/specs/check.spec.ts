@@ -373,7 +373,7 @@ test("a report does not stay beside a text whose lock is not modeled", async ({ 
   await paste(page).fill(WATCHDOG);
   await expect(status(page)).toHaveText("Passed.");
   await paste(page).fill("");
-  await expect(page.locator(".excerpt")).toHaveCount(0);
+  await expect(page.locator("#answer h2")).toHaveText("How the check works");
   await paste(page).fill(HAZELCAST);
   await expect(page.locator("#paste-status")).toContainText("A Hazelcast lock. Not checked");
   await expect(page.locator("#answer h2")).toHaveText("How the check works");

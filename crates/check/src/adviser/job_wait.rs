@@ -32,16 +32,14 @@ pub enum JobWait {
 impl JobWait {
     /// Returns the wait of the job in `query`, or `None` if it is no cron job or makes one attempt.
     pub fn of(query: &CheckQuery, provenance: Provenance) -> Option<JobWait> {
-        let can_wait = query.is_applicable(RequirementKey::Skew)
-            && (schema::MAX_WAIT.is_relevant)(&query.lock);
-        if !can_wait {
+        if !query.is_applicable(RequirementKey::Skew) {
             return None;
         }
         if query.lacks(&schema::MAX_WAIT) {
             return Some(provenance.long_wait().map_or(JobWait::Unknown, JobWait::Limited));
         }
 
-        match query.lock.max_wait {
+        match query.lock.profile().max_wait() {
             Some(Duration::ZERO) => None,
             Some(wait) => Some(JobWait::Limited(wait)),
             None if query.unmodeled.contains(Unmodeled::BlockingJob) => Some(JobWait::Unlimited),

@@ -299,6 +299,16 @@ impl Assessment {
         self.proposed.as_ref().unwrap_or(&self.current)
     }
 
+    /// Returns the query after any fix, unless there are errors without a fix or nothing was checked.
+    pub fn recommended(&self) -> Option<CheckQuery> {
+        let current = &self.current;
+        match &self.proposed {
+            Some(proposed) => Some(proposed.query),
+            None if current.has_errors() || current.measurements.is_empty() => None,
+            None => Some(current.query),
+        }
+    }
+
     /// Returns the settings that the fix changes.
     pub fn changes(&self) -> Vec<Setting> {
         changed_settings(&self.current.query.lock, &self.after_fix().query.lock)

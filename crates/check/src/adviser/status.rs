@@ -36,6 +36,11 @@ impl RequirementStatus {
         }
     }
 
+    /// Returns whether the requirement is met, even if that depends on guesses.
+    pub fn is_met(self) -> bool {
+        matches!(self, RequirementStatus::Met { .. })
+    }
+
     /// Returns the guessed settings on which the status depends.
     pub fn guesses(self) -> KeySet {
         match self {

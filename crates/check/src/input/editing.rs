@@ -4,7 +4,7 @@
 //! edit therefore ends by reducing the query to such pairs, and by combining those with the text as
 //! the command line does. The two cannot disagree about a lock that way.
 
-use locksim_params::{KEYS, Key, Keyword as _, Notice, schema};
+use locksim_params::{Key, Keyword as _, Notice, schema};
 
 use super::{Input, pair_name, retain_pairs};
 use crate::query::{ALLOW_KEY, CheckQuery, KeySet, SYMPTOM_KEY, UNSTATED, keys_in, lock_keys};
@@ -16,21 +16,24 @@ impl Input {
     pub fn of_url(found: Option<FoundLock>, query_string: &str) -> (Input, Vec<Notice>) {
         let (Input { query, .. }, notices) = Input::new(None, query_string.trim_start_matches('?'));
         let found = found.filter(|lock| lock.kind.describes(&query.lock));
-        let read = found.as_ref().map(FoundLock::query);
-        let has_reading =
-            |key: &Key| found.as_ref().is_some_and(|lock| lock.reading(key).is_some());
-        let is_stated = |key: &&Key| match read {
-            Some(read) if has_reading(key) => read.setting_pair(key) != query.setting_pair(key),
-            Some(_) | None => keys_in(query_string).contains(key),
+        let read = found.as_ref().map(|lock| Input::new(Some(lock.clone()), "").0);
+        let is_stated = |key: &&Key| {
+            let is_in_url = keys_in(query_string).contains(key);
+            let Some(read) = &read else { return is_in_url };
+            let differs = read.query.setting_pair(key) != query.setting_pair(key);
+            differs || (is_in_url && read.reading(key).is_none())
         };
-        let stated = KEYS.iter().copied().filter(is_stated).collect();
+        let stated = lock_keys().filter(is_stated).collect();
         (Input { query, stated, found }.normalized(), notices)
     }
 
     /// Returns the input after the user has changed its query, by editing the setting `key` if any.
     #[must_use]
     pub fn edited(self, query: CheckQuery, key: Option<&Key>) -> Input {
-        let stated = key.into_iter().fold(self.stated, KeySet::with);
+        let mut stated = key.into_iter().fold(self.stated, KeySet::with);
+        if query.lock.storage != self.query.lock.storage {
+            stated = stated.with(&schema::STORAGE);
+        }
         let had_moved = self.has_moved_lease();
         let mut next = Input { query, stated, ..self };
 
@@ -55,10 +58,15 @@ impl Input {
         })
     }
 
-    /// Returns the input without its text. The values that were read count as stated.
+    /// Returns the input without its text, and without the requirements of its comment.
     #[must_use]
     pub fn without_text(&self) -> Input {
-        Input { query: self.query, stated: self.given(), found: None }
+        let requirements = CheckQuery::parse(&self.overrides()).0.requirements;
+        Input {
+            query: CheckQuery { requirements, ..self.query },
+            stated: self.given(),
+            found: None,
+        }
     }
 
     /// Returns the input for another lock that was read. The requirements that apply to it and the
@@ -125,12 +133,13 @@ impl Input {
         Input::new(self.found.clone(), &self.overrides()).1
     }
 
-    /// Returns a pair for everything that `read` does not state, or states differently.
+    /// Returns a pair for everything that is stated, unless the comment of `read` says the same.
     fn differences_from(&self, read: &Input) -> Vec<String> {
         let query = &self.query;
         let differs = |key: &&Key| {
-            let is_entered = self.stated.contains(key) && !read.stated.contains(key);
-            is_entered || query.setting_pair(key) != read.query.setting_pair(key)
+            let is_commented = read.stated.contains(key)
+                && query.setting_pair(key) == read.query.setting_pair(key);
+            self.stated.contains(key) && !is_commented
         };
         let mut pairs: Vec<String> =
             lock_keys().filter(differs).map(|key| query.setting_pair(key)).collect();

@@ -26,6 +26,7 @@ pub use setting::{
 };
 pub use url::{
     ALLOW_KEY, ASSUMED, LONGEST_GAP_KEY, SYMPTOM_KEY, UNKNOWN, UNMODELED_KEY, UNSTATED, keys_in,
+    value_in,
 };
 
 use crate::finding_id::FindingId;

@@ -1,5 +1,7 @@
 //! Parses and prints the checker's query string.
 
+use std::borrow::Cow;
+
 use locksim_model::{ServiceKind, StorageCheckKind};
 use locksim_params::alias::{Scope, canonical_key};
 use locksim_params::library::LibraryId;
@@ -41,6 +43,12 @@ pub fn keys_in(text: &str) -> KeySet {
     pairs.filter_map(|(name, _)| lock_keys().find(|key| key.name == canonical_key(&name))).collect()
 }
 
+/// Returns the last value that a query string has for `key`.
+pub fn value_in<'a>(text: &'a str, key: &Key) -> Option<Cow<'a, str>> {
+    let pairs = form_urlencoded::parse(text.as_bytes());
+    pairs.filter(|(name, _)| name == key.name).last().map(|(_, value)| value)
+}
+
 /// Parses a URL parameter that is not in the schema and has one of the keywords of `T`.
 fn parse_keyword<T: Keyword>(parser: &mut QueryParser, key: &'static str, text: &str) -> Option<T> {
     T::from_keyword(parser.parse_extra_key(key, &ValueKind::Choice(T::KEYWORDS), text)?.keyword()?)
@@ -75,7 +83,7 @@ impl CheckQuery {
     }
 
     /// Returns whether each value in a query string is valid for its key, whatever the lock is.
-    fn accepts(text: &str) -> bool {
+    pub(crate) fn accepts(text: &str) -> bool {
         let mut parser = QueryParser::new(Query::default());
         let mut check = CheckQuery::of_lock(parser.query.params);
         for (name, value) in form_urlencoded::parse(text.as_bytes()) {
@@ -156,10 +164,9 @@ impl CheckQuery {
         let pairs = || form_urlencoded::parse(text.as_bytes());
         // Find the library and service first. They determine the defaults, which the other
         // parameters override regardless of their order.
-        let last =
-            |key: &Key| pairs().filter(|(name, _)| name == key.name).last().map(|(_, value)| value);
-        let library = last(&schema::LIBRARY).and_then(|keyword| LibraryId::from_keyword(&keyword));
-        let service = last(&schema::SERVICE)
+        let library =
+            value_in(text, &schema::LIBRARY).and_then(|keyword| LibraryId::from_keyword(&keyword));
+        let service = value_in(text, &schema::SERVICE)
             .and_then(|keyword| ServiceKind::from_keyword(&keyword))
             .or(library.map(|library| library.spec().service));
 

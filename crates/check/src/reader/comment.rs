@@ -1,13 +1,15 @@
 //! Finds the `locksim:` comments in a text, and everything that was probably meant as one.
 //!
-//! A *marker* is the word `locksim`, in any case, followed by a colon or directly by a pair. A *pair*
-//! is `key=`, with a key of the checker or a likely typo of one. No pair after a marker is dropped:
+//! A *pair* is `key=`, with a key of the checker or a likely typo of one. A *marker* is the word
+//! `locksim`, in any case, followed by a colon or directly by a pair. A line *mentions* a value if it
+//! has a key of the checker with a valid value, however that is spaced. No value after a marker is
+//! dropped:
 //!
-//! - In a comment, the rest of the marker's line is used if it has a pair. With the exact spelling
-//!   `locksim:` it is used anyway, so that a mistake in it is reported.
-//! - Each comment line that follows without a gap is used too, if it starts with a pair.
-//! - A marker with a pair outside a comment, as in a docstring, is a near miss. So is a following
-//!   line that has a requirement amid prose, or that starts with a pair but not with a comment sign.
+//! - At the start of a comment, the rest of the marker's line is used if it starts with a pair. With
+//!   the exact spelling `locksim:` it is used anyway, so that a mistake in it is reported.
+//! - Each comment line that follows without a gap is used too, if it has nothing but pairs.
+//! - Any other of these lines that mentions a value is a near miss. So is a marker with a pair
+//!   elsewhere, as in a docstring, and a pair on the line after it.
 
 use locksim_params::{Keyword as _, PageKeys};
 
@@ -20,6 +22,9 @@ const MARKER_WORD: &str = "locksim";
 
 /// What starts a comment, or a line within a block comment.
 const COMMENT_SIGNS: [&str; 3] = ["//", "#", "*"];
+
+/// The number of bytes at the start of a text within which its first pair has its value.
+const MAX_PAIR_LEN: usize = 200;
 
 /// A `locksim:` comment.
 pub(super) struct Comment {
@@ -69,14 +74,16 @@ impl Comments {
     /// Adds what the `marker` on `line` states, with those of the `following` lines that continue it.
     fn add(&mut self, line: usize, marker: &Marker, following: &[&str], keys: &PageKeys) {
         let sign = COMMENT_SIGNS.into_iter().find(|sign| marker.before.trim_end().ends_with(sign));
-        let is_line_comment = matches!(sign, Some("//" | "#"));
-        if sign.is_none() && starts_with_pair(marker.after, keys) {
-            return self.near_misses.push(line);
-        }
+        let has_pair = starts_with_pair(marker.after, keys);
+        // A task runner may call its entry for the command `locksim`.
+        let is_command = marker.after.contains("locksim check");
 
         let mut parts = Vec::new();
-        if sign.is_some() && (marker.is_exact || has_pair(marker.after, keys)) {
+        if sign.is_some() && (marker.is_exact || has_pair) {
             parts.push(marker.after);
+        } else if has_pair || (!is_command && mentions_value(marker.after, keys)) {
+            self.near_misses.push(line);
+            return;
         }
 
         let mut previous = marker.after;
@@ -85,29 +92,26 @@ impl Comments {
                 break;
             }
             previous = text;
-            match comment_content(text) {
-                Some(content) if starts_with_pair(content, keys) && sign.is_some() => {
-                    parts.push(content);
-                }
-                Some(content) if starts_with_pair(content, keys) || has_requirement(content) => {
+
+            let Some(content) = comment_content(text) else {
+                // A line comment is followed by code, which may well assign to `lease`.
+                if !matches!(sign, Some("//" | "#")) && starts_with_pair(text, keys) {
                     self.near_misses.push(number);
                 }
-                Some(_) => {}
-                None => {
-                    // A line comment is followed by code, which may well assign to `lease`.
-                    if !is_line_comment && starts_with_pair(text, keys) {
-                        self.near_misses.push(number);
-                    }
-                    break;
-                }
+                break;
+            };
+            let has_only_pairs = starts_with_pair(content, keys)
+                && words(content).all(|word| word.find('=') > Some(0));
+            if has_only_pairs && sign.is_some() {
+                parts.push(content);
+            } else if mentions_value(content, keys) {
+                self.near_misses.push(number);
             }
         }
 
         if !parts.is_empty() {
-            let words = parts
-                .iter()
-                .flat_map(|part| part.trim_end().trim_end_matches("*/").split_whitespace());
-            self.found.push(Comment { line, pairs: words.flat_map(|word| ["&", word]).collect() });
+            let pairs = parts.into_iter().flat_map(words).flat_map(|word| ["&", word]).collect();
+            self.found.push(Comment { line, pairs });
         }
     }
 }
@@ -140,19 +144,23 @@ pub fn has_comment(text: &str) -> bool {
         || comments.found.iter().any(|comment| comment.pairs.contains('='))
 }
 
-/// Returns a line without its comment sign, or `None` if it is not a comment.
+/// Returns a line without its comment sign and any bullet, or `None` if it is not a comment.
 fn comment_content(line: &str) -> Option<&str> {
     let line = line.trim_start();
     if !COMMENT_SIGNS.iter().any(|sign| line.starts_with(sign)) && !line.starts_with("/*") {
         return None;
     }
-    Some(line.trim_start_matches(['/', '#', '*']))
+    Some(line.trim_start_matches(['/', '#', '*']).trim_start().trim_start_matches("- "))
 }
 
-/// Returns the key and the value on either side of each equals sign in `text`.
-fn assignments(text: &str) -> impl Iterator<Item = (&str, &str)> {
+fn words(content: &str) -> impl Iterator<Item = &str> {
+    content.trim_end().trim_end_matches("*/").split_whitespace()
+}
+
+/// Returns the key and the value on either side of each `separator` in `text`.
+fn assignments(text: &str, separator: char) -> impl Iterator<Item = (&str, &str)> {
     let is_in_key = |letter: char| letter.is_alphanumeric() || "-_".contains(letter);
-    let sides = text.split('=').zip(text.split('=').skip(1));
+    let sides = text.split(separator).zip(text.split(separator).skip(1));
     sides.map(move |(before, after)| {
         let before = before.trim_end();
         let key = &before[before.trim_end_matches(is_in_key).len()..];
@@ -160,20 +168,22 @@ fn assignments(text: &str) -> impl Iterator<Item = (&str, &str)> {
     })
 }
 
-fn is_pair((key, value): (&str, &str), keys: &PageKeys) -> bool {
-    !keys.drop_foreign(&[key, "=", value].concat()).is_empty()
-}
-
-fn has_pair(text: &str, keys: &PageKeys) -> bool {
-    assignments(text).any(|assignment| is_pair(assignment, keys))
-}
-
 fn starts_with_pair(text: &str, keys: &PageKeys) -> bool {
-    // A list may have a bullet before each pair.
-    let first = text.split('=').next().unwrap_or_default().trim().trim_start_matches("- ");
-    assignments(text).next().is_some_and(|pair| pair.0 == first && is_pair(pair, keys))
+    let text = text.trim_start();
+    let start = &text[..text.floor_char_boundary(MAX_PAIR_LEN)];
+    assignments(start, '=').next().is_some_and(|(key, value)| {
+        let is_first = start.split('=').next().is_some_and(|before| before.trim_end() == key);
+        is_first && !keys.drop_foreign(&[key, "=", value].concat()).is_empty()
+    })
 }
 
-fn has_requirement(text: &str) -> bool {
-    assignments(text).any(|(key, _)| RequirementKey::from_keyword(key).is_some())
+fn mentions_value(text: &str, keys: &PageKeys) -> bool {
+    let text = text.to_ascii_lowercase();
+    // Prose has many colons, so they count only after a requirement.
+    let requirements =
+        assignments(&text, ':').filter(|(key, _)| RequirementKey::from_keyword(key).is_some());
+    assignments(&text, '=').chain(requirements).any(|(key, value)| {
+        let value = value.trim_matches(|letter: char| !letter.is_alphanumeric());
+        keys.has_content_key(key) && CheckQuery::accepts(&[key, "=", value].concat())
+    })
 }

@@ -2,13 +2,14 @@
 
 use std::ops::{Range, RangeInclusive};
 
-use locksim_model::{Duration, ServiceKind};
+use locksim_model::{Duration, ServiceKind, WorkloadKind};
 use locksim_params::library::syntax::{ConfigSyntax, Dialect, OptionSyntax, Reach, Unmodeled};
 use locksim_params::library::{LibraryId, LibrarySpec, SET_NX};
 use locksim_params::{Key, Keyword, Params, schema};
 
 use crate::query::{
-    ASSUMED, CheckQuery, KeySet, KeywordSet, LONGEST_GAP_KEY, UNKNOWN, UNMODELED_KEY,
+    ASSUMED, CheckQuery, KeySet, KeywordSet, LONGEST_GAP_KEY, UNKNOWN, UNMODELED_KEY, keys_in,
+    value_in,
 };
 
 /// A library, or another way to write a lock, that the reader knows.
@@ -108,6 +109,8 @@ pub struct FoundLock {
     pub defaults: Option<Vec<Reading>>,
     /// Whether the text creates the lock's client or its provider.
     pub(super) has_client: bool,
+    /// Whether the code waits for the lock without a time limit.
+    pub waits_forever: bool,
     /// The settings that are unknown because another file may set them.
     pub contested: KeySet,
     /// The values in other files that may apply, and that leave a setting unknown.
@@ -182,11 +185,21 @@ impl Reading {
 }
 
 impl FoundLock {
-    /// Returns the lock's settings as a query string, without those in `except`.
-    pub fn query_string(&self, except: KeySet) -> String {
+    /// Returns the lock's settings as a query string, without those that the query string `stated`
+    /// replaces.
+    pub fn query_string(&self, stated: &str) -> String {
         let mut query = self.kind.pair();
-
         let schedule = self.reading(&schema::EVERY);
+        let mut except = keys_in(stated);
+        let has_job =
+            |workload: &str| WorkloadKind::from_keyword(workload) == Some(WorkloadKind::Cron);
+        let is_job = value_in(stated, &schema::WORKLOAD)
+            .map_or(schedule.is_some(), |workload| has_job(&workload));
+        // The user says that the schedule in the text is not that of this lock.
+        if schedule.is_some() && !is_job {
+            except = except.with(&schema::EVERY).with(&schema::SCHEDULE);
+        }
+
         let read = self.readings.iter().filter_map(|reading| {
             Some((reading.key?, reading.value.as_deref().unwrap_or(UNKNOWN)))
         });
@@ -207,7 +220,15 @@ impl FoundLock {
         {
             append(format!("{LONGEST_GAP_KEY}={gap}"));
         }
-        if let Some(pair) = self.unmodeled_features(except).pair(UNMODELED_KEY) {
+
+        let mut features = self.unmodeled_features(except);
+        let has_time_limit = value_in(stated, &schema::MAX_WAIT).is_some_and(|wait| wait != "auto");
+        if !is_job {
+            features = features.without(Unmodeled::NoRelease);
+        } else if self.waits_forever && !has_time_limit {
+            features = features.with([Unmodeled::BlockingJob]);
+        }
+        if let Some(pair) = features.pair(UNMODELED_KEY) {
             append(pair);
         }
         query
@@ -215,11 +236,9 @@ impl FoundLock {
 
     /// Returns what the model lacks for this lock, unless a setting in `except` replaces it.
     fn unmodeled_features(&self, except: KeySet) -> KeywordSet<Unmodeled> {
-        let is_open = |feature: &Unmodeled| match feature {
-            // A stated workload says whether the scheduler in the text runs this lock.
-            Unmodeled::Scheduler => !except.contains(&schema::WORKLOAD),
-            Unmodeled::BlockingJob => !except.contains(&schema::MAX_WAIT),
-            _ => true,
+        // A stated workload says whether the scheduler in the text runs this lock.
+        let is_open = |feature: &Unmodeled| {
+            *feature != Unmodeled::Scheduler || !except.contains(&schema::WORKLOAD)
         };
         let kept = self
             .readings
@@ -244,7 +263,7 @@ impl FoundLock {
 
     /// Returns the lock's settings, without any requirements.
     pub fn query(&self) -> CheckQuery {
-        CheckQuery::parse(&self.query_string(KeySet::default())).0
+        CheckQuery::parse(&self.query_string("")).0
     }
 
     /// Returns whether a file that we cannot see may decide the setting `key`, although it has a value.
@@ -262,7 +281,7 @@ impl FoundLock {
 
     /// Marks as unknown each value that the model would replace with another.
     pub(super) fn without_unsupported_values(mut self) -> FoundLock {
-        for notice in CheckQuery::parse(&self.query_string(KeySet::default())).1 {
+        for notice in CheckQuery::parse(&self.query_string("")).1 {
             for reading in &mut self.readings {
                 if reading.key.is_some_and(|key| Some(key.name) == notice.key()) {
                     reading.value = None;

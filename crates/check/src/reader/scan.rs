@@ -483,26 +483,27 @@ impl<'a> Scan<'a> {
             .collect()
     }
 
-    /// Returns what the model lacks for a job that takes the lock in its own code, rather than
-    /// through a library for scheduled jobs.
-    fn unmodeled_job_features(&self, readings: &[Reading]) -> KeywordSet<Unmodeled> {
+    /// Returns whether a job takes the lock in its own code, rather than through a library for
+    /// scheduled jobs, and the text does not release it.
+    fn lacks_release_by_job(&self, readings: &[Reading]) -> bool {
         let is_set = |key: &Key| readings.iter().any(|reading| reading.key == Some(key));
         let is_own_job = is_set(&schema::EVERY)
             && self.kind.library.is_none_or(|id| !id.default_params().workload.is_scheduled());
-        if !is_own_job {
-            return KeywordSet::EMPTY;
-        }
+        is_own_job
+            && !is_set(&schema::RELEASE)
+            && !self.source.mentions(&["unlock(", "unlockasync("])
+    }
 
-        let mut features = KeywordSet::EMPTY;
-        if !is_set(&schema::RELEASE) && !self.source.mentions(&["unlock("]) {
-            features = features.with([Unmodeled::NoRelease]);
+    /// Returns whether the call at `site`, which has `readings`, waits without a time limit.
+    fn waits_forever(&self, site: &LockSite, readings: &[Reading]) -> bool {
+        let syntax = self.kind.syntax;
+        if !syntax.all_options().any(|option| option.key == Some(&schema::MAX_WAIT)) {
+            return self.source.mentions(syntax.blocking_calls);
         }
-        let can_wait =
-            self.kind.syntax.all_options().any(|option| option.key == Some(&schema::MAX_WAIT));
-        if can_wait && !is_set(&schema::MAX_WAIT) {
-            features = features.with([Unmodeled::BlockingJob]);
+        match readings.iter().find(|reading| reading.key == Some(&schema::MAX_WAIT)) {
+            Some(limit) => limit.value.as_deref() == Some("auto"),
+            None => site.call.is_some() && !self.may_hide(site, &schema::MAX_WAIT),
         }
-        features
     }
 
     pub fn found_lock(&self, ordinal: usize) -> FoundLock {
@@ -527,7 +528,10 @@ impl<'a> Scan<'a> {
         let others = self.options_without_key(ordinal);
         readings.extend(others.iter().flat_map(|found| self.readings(found, true)));
         let added = others.iter().filter_map(|found| found.option.adds);
-        let unmodeled = self.unmodeled_job_features(&readings).with(added);
+        let mut unmodeled = KeywordSet::EMPTY.with(added);
+        if self.lacks_release_by_job(&readings) {
+            unmodeled = unmodeled.with([Unmodeled::NoRelease]);
+        }
 
         // Code that renews the lock by itself has its own interval.
         let is_renewal_unknown =
@@ -550,6 +554,7 @@ impl<'a> Scan<'a> {
             dialect: source.dialect,
             defaults: self.defaults(),
             has_client: self.has_client(),
+            waits_forever: self.waits_forever(site, &readings),
             contested: KeySet::default(),
             candidates: Vec::new(),
             role: if site.call.is_some() {

@@ -12,7 +12,7 @@ pub use sources::{Message, SourceFile, Sources};
 
 use crate::adviser::{Assessment, LockStatus, WarningPolicy, assess_with_provenance};
 use crate::input::Input;
-use crate::query::{CheckQuery, KeySet, Requirements, keys_in};
+use crate::query::{ALLOW_KEY, CheckQuery, KeySet, Requirements, keys_in, value_in};
 use crate::reader::{Document, FoundLock, OtherLock, ReadError, StrayComment};
 use crate::symptoms::symptom_info;
 use crate::text::Report;
@@ -23,7 +23,7 @@ use crate::text::lookup::{look_up, unsupported_tool, violated_rule};
 pub struct ScanOptions {
     /// The pairs, as a query string.
     pairs: String,
-    /// The same pairs, parsed.
+    /// The query that the pairs describe by themselves.
     stated: CheckQuery,
     warnings: WarningPolicy,
 }
@@ -54,8 +54,7 @@ impl ScanOptions {
 
     /// Returns whether the pairs name a library or a service.
     fn names_lock(&self) -> bool {
-        form_urlencoded::parse(self.pairs.as_bytes())
-            .any(|(name, _)| name == schema::LIBRARY.name || name == schema::SERVICE.name)
+        [&schema::LIBRARY, &schema::SERVICE].iter().any(|key| value_in(&self.pairs, key).is_some())
     }
 }
 
@@ -115,6 +114,15 @@ impl CheckedLock<'_> {
     }
 }
 
+/// The locks that a scan checks, each with its file.
+#[derive(Default)]
+struct Selection<'a> {
+    /// The locks to which the pairs on the command line apply.
+    named: Vec<(&'a SourceFile, &'a FoundLock)>,
+    /// The locks of another library than the pairs name, whose comments still have to hold.
+    commented: Vec<(&'a SourceFile, &'a FoundLock)>,
+}
+
 /// Everything that a scan has found.
 pub struct ScanResult<'a> {
     options: &'a ScanOptions,
@@ -155,9 +163,13 @@ impl<'a> ScanResult<'a> {
 
         let files = &sources.files;
         let mut scan = ScanResult::new(options, files, messages);
-        let locks = scan.select_locks();
-        scan.found_count = locks.len() + scan.unmodeled_locks().count();
-        scan.check_found_locks(&locks);
+        let Selection { named, commented } = scan.select_locks();
+        scan.found_count = named.len() + commented.len() + scan.unmodeled_locks().count();
+        scan.check_found_locks(&named);
+        let allowed = options.stated.allowed.pair(ALLOW_KEY).unwrap_or_default();
+        for found in commented {
+            scan.check_lock(Some(found), &allowed);
+        }
         scan.reject_stray_comments();
         if scan.found_count == 0 && !scan.has_error() {
             scan.check_message(if let [file] = &files[..] { &file.text } else { "" });
@@ -231,14 +243,16 @@ impl<'a> ScanResult<'a> {
         self.locks.iter().filter(|lock| lock.assessment.current.has_limit()).count()
     }
 
-    /// Returns the modeled locks in the files. If the pairs name a library or a service, the locks
-    /// of any other are left out and reported as skipped.
-    fn select_locks(&mut self) -> Vec<(&'a SourceFile, &'a FoundLock)> {
-        let mut selected = Vec::new();
+    /// Returns the modeled locks to check. If the pairs name a library or a service, the locks of any
+    /// other are left out and reported as skipped, unless they have a comment.
+    fn select_locks(&mut self) -> Selection<'a> {
+        let mut selected = Selection::default();
         for file in self.files {
             for lock in &file.document.locks {
                 if !self.options.names_lock() || lock.kind.describes(&self.options.stated.lock) {
-                    selected.push((file, lock));
+                    selected.named.push((file, lock));
+                } else if !lock.comment.is_empty() {
+                    selected.commented.push((file, lock));
                 } else {
                     self.messages.push(Message::Skipped(format!(
                         "{}:{}: {} is not the library or service that you named.",
@@ -308,7 +322,8 @@ impl<'a> ScanResult<'a> {
         if !notices.is_empty() {
             let place = found.map(|(file, lock)| format!("{}:{}: ", file.name, lock.line));
             let messages: Vec<String> = notices.iter().map(Notice::message).collect();
-            return self.reject(place.unwrap_or_default() + &messages.join(" "));
+            self.reject(place.unwrap_or_default() + &messages.join(" "));
+            return;
         }
 
         let assessment = assess_with_provenance(&input.query, input.provenance());

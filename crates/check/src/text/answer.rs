@@ -155,13 +155,12 @@ pub fn is_prominent(evaluation: &Evaluation, requirement: Requirement) -> bool {
 
 /// Returns whether the lock meets stated requirements, and nothing speaks against any of them.
 pub fn meets_requirements(evaluation: &Evaluation, status: LockStatus) -> bool {
-    let is_met = |(_, status)| matches!(status, RequirementStatus::Met { .. });
     // A value that differs from the text is no weakness of the lock that was checked.
     let has_weakness =
         evaluation.problems().any(|finding| finding.id != FindingId::StatedValueDiffers);
     matches!(status, LockStatus::Passed | LockStatus::Unconfirmed)
         && evaluation.stated_statuses().next().is_some()
-        && evaluation.stated_statuses().all(is_met)
+        && evaluation.stated_statuses().all(|(_, status)| status.is_met())
         && !has_weakness
 }
 

@@ -55,11 +55,9 @@ impl CiStep {
         commented.comment.clone_from(&pairs);
         let contradicted = Input::new(Some(commented), "").1;
         if !contradicted.is_empty() {
-            let keys = contradicted.iter().flat_map(|notice| match notice {
-                Notice::ContradictsCode { key, .. } | Notice::NoEffect { key } => {
-                    keys_in(key).keys()
-                }
-                _ => keys_in(notice.key().unwrap_or_default()).keys(),
+            let keys = contradicted.iter().filter_map(|notice| match notice {
+                Notice::ContradictsCode { key, .. } => keys_in(key).keys().next(),
+                _ => None,
             });
             let names = keys.map(|key| setting_name(&Setting::of(key, &input.query.lock)));
             return CiStep::EditCode(names.collect());

@@ -76,7 +76,7 @@ pub fn describe_stray_comment(reason: StrayReason) -> &'static str {
     match reason {
         StrayReason::NoLock => "This comment is not right above a lock that can be checked.",
         StrayReason::NearMiss => {
-            "This line seems to be meant for the checker, but cannot be used. Write it right above the lock, as a line comment with `locksim:` and nothing but key=value pairs."
+            "This line seems to be meant for the checker, but cannot be used. Write it right above the lock, as a line comment that has “locksim:” and nothing but key=value pairs."
         }
     }
 }
@@ -93,7 +93,12 @@ pub fn describe_found(document: &Document) -> String {
         .iter()
         .take(MAX_LISTED)
         .map(|other| format!("Line {}: {}. {NOT_MODELED}", other.line, other.description));
-    modeled.into_iter().chain(others).collect::<Vec<String>>().join(" ")
+    let mut sentences: Vec<String> = modeled.into_iter().chain(others).collect();
+    // Beside a lock, these are among its mistakes.
+    if document.locks.is_empty() {
+        sentences.extend(describe_stray_comments(document));
+    }
+    sentences.join(" ")
 }
 
 /// Says why the command line would reject `input`, whose text has the content `document`. Returns
@@ -107,11 +112,14 @@ pub fn describe_mistakes(input: &Input, document: &Document) -> Vec<String> {
         Notice::ContradictsCode { .. } => notice.message(),
         _ => format!("In your locksim comment: {}", notice.message()),
     };
-    let mut mistakes: Vec<String> = input.mistakes().into_iter().map(describe).collect();
-    for &StrayComment { line, reason } in document.stray_comments.iter().take(MAX_LISTED) {
-        mistakes.push(format!("Line {line}: {}", describe_stray_comment(reason)));
-    }
-    mistakes
+    input.mistakes().into_iter().map(describe).chain(describe_stray_comments(document)).collect()
+}
+
+fn describe_stray_comments(document: &Document) -> impl Iterator<Item = String> {
+    let listed = document.stray_comments.iter().take(MAX_LISTED);
+    listed.map(|StrayComment { line, reason }| {
+        format!("Line {line}: {}", describe_stray_comment(*reason))
+    })
 }
 
 /// Returns a label that tells a lock from the others in its text.

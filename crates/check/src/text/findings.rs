@@ -78,10 +78,15 @@ pub fn cite_overridden_values(input: &Input) -> String {
             key.name,
             key.kind.print(input.query.lock.get(key)),
             reading.name,
-            format_exact_nowrap(reading.duration()?)
+            format_exact_nowrap(reading.duration().or(reading.unsupported)?)
         ))
     };
-    input.overridden_values().into_iter().filter_map(cite).collect()
+    let mut sentences: String = input.overridden_values().into_iter().filter_map(cite).collect();
+    if input.limits_endless_wait() {
+        let pair = input.query.setting_pair(&schema::MAX_WAIT);
+        sentences += &format!("You state {pair}, but your code waits without a time limit. ");
+    }
+    sentences
 }
 
 struct Wording {
@@ -474,7 +479,7 @@ impl Context<'_> {
         wording(
             summary,
             format!(
-                "{waits}{release} That takes no fault. If a second run only wastes work, state protects=work."
+                "{waits}{release} This happens without any fault. If a second run only wastes work, state protects=work."
             ),
         )
     }

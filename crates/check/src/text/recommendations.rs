@@ -186,8 +186,8 @@ fn notes_on_change(key: &'static Key, lock: &Params) -> Vec<String> {
         name::RENEW_THRESHOLD => {
             Some("Pass it to this using() call. On the client, it would apply to all locks.")
         }
-        name::MAX_WAIT if lock.max_wait == Some(Duration::ZERO) => {
-            Some("Make a single attempt to acquire it, with a wait time of 0.")
+        name::MAX_WAIT if lock.workload.is_scheduled() => {
+            Some("Make a single attempt to acquire it, with a call that does not wait.")
         }
         name::ONCE => Some("An instance whose timer fires late then skips the job."),
         name::SHUTDOWN => {

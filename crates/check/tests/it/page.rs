@@ -3,7 +3,7 @@
 use locksim_check::adviser::{Evaluation, FindingId, LockStatus, Severity, WarningPolicy};
 use locksim_check::input::{Input, ValueSource};
 use locksim_check::reader::Document;
-use locksim_check::scan::read_pasted;
+use locksim_check::scan::{ScanStatus, read_pasted};
 use locksim_check::text::CiStep;
 use locksim_check::text::excerpt::describe_mistakes;
 use locksim_check::text::form::{CheckForm, FormField};
@@ -111,8 +111,18 @@ impl Page {
         };
         scan(&[&text], &pairs, |result| {
             let mut locks = result.locks.iter();
-            let lock =
-                locks.find(|lock| lock.input.found.as_ref().is_some_and(|it| it.line == line))?;
+            let lock = locks
+                .find(|lock| lock.input.found.as_ref().is_some_and(|found| found.line == line))?;
+            if result.summary().is_some_and(|summary| summary.contains(" of 1 ")) {
+                assert_eq!(
+                    result.status() == ScanStatus::Passed,
+                    lock.status == LockStatus::Passed
+                );
+                assert_eq!(
+                    result.status() == ScanStatus::Failed,
+                    lock.status == LockStatus::Failed
+                );
+            }
             Some((lock.status, answer(&lock.assessment.current).1))
         })
     }
@@ -133,10 +143,12 @@ fn command_gives_the_status_and_findings_of_the_page_after_any_edits() {
         let document = read_pasted(text).expect("the text is short");
         document.locks.len() == 1 && document.others.is_empty()
     };
-    let texts: Vec<&str> = configs().map(|config| config.text).filter(has_one_lock).collect();
+    let mut texts: Vec<&str> = configs().map(|config| config.text).filter(has_one_lock).collect();
+    texts.extend([BLOCKING_JOB; 8]);
     let comments = ["", "", "pause=1s", "wait=2m allow=low-margin", "outage=2s protects=data"];
 
-    let (mut failures, mut statuses) = (Vec::new(), Vec::new());
+    let mut failures = Vec::new();
+    let mut statuses = Vec::new();
     for mut dice in Dice::series().take(sweep::input_count(3_000)) {
         let mut page = Page::open(dice.pick(&["", "", "work=20&skew=2"]), dice.pick(&texts));
         let lock = &page.document.locks[0];
@@ -175,7 +187,8 @@ fn comment_gives_the_answer_of_the_page_for_one_of_several_locks() {
     let mut texts: Vec<&str> = configs().map(|config| config.text).filter(has_several).collect();
     texts.push(TWO_JOBS);
 
-    let (mut failures, mut comment_count) = (Vec::new(), 0);
+    let mut failures = Vec::new();
+    let mut comment_count = 0;
     for mut dice in Dice::series().take(sweep::input_count(600)) {
         let mut page = Page::open("", dice.pick(&texts));
         page.choose(dice.below(page.document.locks.len()));
@@ -206,6 +219,13 @@ const TWO_JOBS: &str = r#"class Jobs {
     @Scheduled(cron = "0 * * * * *")
     @SchedulerLock(name = "poll", lockAtMostFor = "30s")
     void poll() {}
+}"#;
+
+const BLOCKING_JOB: &str = r#"@Scheduled(cron = "0 0 * * * *")
+void bill() {
+    RLock lock = redisson.getLock("billing");
+    lock.lock();
+    try { send(); } finally { lock.unlock(); }
 }"#;
 
 const WATCHDOG: &str = "RLock lock = redisson.getLock(name);\nlock.lock();";
@@ -298,4 +318,34 @@ fn requirements_that_cannot_apply_to_the_next_lock_are_dropped() {
     for query in [pasted, selected.expect("the library is known")] {
         assert_eq!(query.requirements.pairs().collect::<Vec<String>>(), ["outage=3"]);
     }
+}
+
+#[test]
+fn schedule_in_the_text_applies_only_while_the_lock_is_used_for_a_job() {
+    let mut page = Page::open("work=20", BLOCKING_JOB);
+    page.assert_agrees(LockStatus::Failed);
+    page.enter("workload", "update");
+    page.assert_agrees(LockStatus::Passed);
+
+    page.enter("workload", "cron");
+    assert_eq!(page.ci_step(), CiStep::Command("locksim check FILE work=20".into()));
+}
+
+#[test]
+fn comment_for_one_of_several_locks_keeps_what_its_old_comment_states() {
+    let mut page =
+        Page::open("", &with_line_above(TWO_JOBS, 2, "// locksim: work=1m wait=3h pause=1"));
+    page.enter("work", "10m");
+    page.enter("pause", "");
+    let comment = "// locksim: wait=3h work=10m".into();
+    assert_eq!(page.ci_step(), CiStep::Comment { line: 3, comment });
+}
+
+#[test]
+fn requirements_of_a_comment_go_with_their_text() {
+    let mut page = Page::open("", "# locksim: work=45s\nr.lock('a', timeout=30)");
+    page.enter("pause", "2");
+    page.input = page.input.without_text();
+    page.paste(WATCHDOG);
+    assert_eq!(page.input.overrides(), "pause=2");
 }

@@ -70,6 +70,16 @@ fn contradictions(lock: &CheckedLock, stated: &CheckQuery, passes: bool) -> Vec<
             wrong.push(format!("{requirement:?} passes, although it is {status:?}"));
         }
     }
+
+    let meets_any = current.stated_statuses().any(|(_, status)| status.is_met());
+    let partition = current.status(Requirement::Partition).map(|status| status.kind());
+    let may_split = matches!(
+        partition,
+        Some(RequirementStatusKind::Missed | RequirementStatusKind::NotChecked)
+    );
+    if passes && meets_any && may_split {
+        wrong.push(format!("a leader passes, although split brain is {partition:?}"));
+    }
     wrong
 }
 
@@ -82,15 +92,26 @@ struct Tally {
 }
 
 impl Tally {
-    /// Adds a scan, whose locks must meet the requirements in `stated`, in the same order.
+    /// Adds a scan, each of whose files has one lock that must meet the requirements in `stated`, in
+    /// the same order. A file whose lock was joined with that of another adds to its requirements.
     fn add(&mut self, result: &ScanResult, stated: &[CheckQuery], input: &str) {
         let passes = result.status() == ScanStatus::Passed;
         self.statuses.push(result.status());
-        if result.locks.len() != stated.len() {
-            self.failures.extend(passes.then(|| format!("a lock was dropped: {input}")));
-            return;
-        }
-        for (lock, stated) in result.locks.iter().zip(stated) {
+        for (index, stated) in stated.iter().enumerate() {
+            let is_own =
+                |lock: &&CheckedLock| lock.file.is_none_or(|file| file.name == index.to_string());
+            let Some(lock) = result.locks.iter().find(is_own) else {
+                let is_checked = |pair: String| {
+                    result
+                        .locks
+                        .iter()
+                        .any(|lock| lock.input.query.requirements.pairs().any(|own| own == pair))
+                };
+                if passes && !stated.requirements.pairs().all(is_checked) {
+                    self.failures.push(format!("a requirement was dropped: {input}"));
+                }
+                continue;
+            };
             let wrong = contradictions(lock, stated, passes);
             self.failures.extend(wrong.iter().map(|text| format!("{text}: {input}")));
             let statuses = lock.assessment.current.stated_statuses();
@@ -132,7 +153,8 @@ fn files_pass_only_if_each_requirement_is_met_or_accepted_and_each_miss_has_a_fi
 
     let mut tally = Tally::default();
     for mut dice in Dice::series().take(sweep::input_count(1_000)) {
-        let (mut files, mut stated) = (Vec::new(), Vec::new());
+        let mut files = Vec::new();
+        let mut stated = Vec::new();
         for _ in 0..=dice.below(2) {
             let text = dice.pick(&texts);
             let lock = read(text).expect("the text is short").locks.remove(0);
@@ -158,14 +180,7 @@ fn files_pass_only_if_each_requirement_is_met_or_accepted_and_each_miss_has_a_fi
         }
 
         let texts: Vec<&str> = files.iter().map(String::as_str).collect();
-        scan(&texts, "", |result| {
-            // Two files may be parts of one lock, which then has the requirements of both.
-            let is_joined =
-                result.messages.iter().any(|it| it.to_string().contains("only configures"));
-            if !is_joined {
-                tally.add(result, &stated, &files.join("\n>>>\n"));
-            }
-        });
+        scan(&texts, "", |result| tally.add(result, &stated, &files.join("\n>>>\n")));
     }
     tally.assert_consistent();
 }

@@ -92,8 +92,12 @@ fn read_directory(root: &Path, skipped: &Gitignore, sources: &mut Sources) {
 /// if it has a lock or a comment.
 fn add_file(path: &Path, own_path: &Path, sources: &mut Sources) {
     let error = match open(path, own_path) {
-        Ok(file) if file.is_relevant() => return sources.files.push(file),
-        Ok(_) => return,
+        Ok(file) => {
+            if file.is_relevant() {
+                sources.files.push(file);
+            }
+            return;
+        }
         Err(error) => error,
     };
 
@@ -105,7 +109,7 @@ fn add_file(path: &Path, own_path: &Path, sources: &mut Sources) {
         FileError::OverLimit(ReadError::TooLong) => match any_window(path, has_lock_or_comment) {
             Ok(true) => Message::Error(format!(
                 "{name} has a lock or a `locksim:` comment, but is longer than 1 MB, so it was not \
-                checked. Move the lock to a smaller file, or leave this one out with --exclude."
+                checked. Move them to a smaller file. If it has no comment, you can --exclude it."
             )),
             Ok(false) => {
                 Message::Skipped(format!("{name} is longer than 1 MB, and shows no lock."))

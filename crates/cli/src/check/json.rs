@@ -31,11 +31,7 @@ pub fn format(scan: &ScanResult) -> String {
 fn format_lock(lock: &CheckedLock) -> Value {
     let CheckedLock { file, input, assessment, report, status } = lock;
     let fixed = assessment.after_fix();
-    let usable = match &assessment.proposed {
-        Some(proposed) => Some(proposed.query),
-        None if !fixed.has_errors() && !fixed.measurements.is_empty() => Some(fixed.query),
-        None => None,
-    };
+    let usable = assessment.recommended();
 
     let change = |setting: Setting| {
         let value =

@@ -19,9 +19,9 @@ const PROSE_EXTENSIONS: &[&str] = &[
     "patch", "qmd", "rst", "snap", "tex", "txt",
 ];
 
-/// The names of the documents that often have no extension.
+/// The names of the documents that often have no extension. In lowercase, they may be scripts.
 const PROSE_NAMES: &[&str] =
-    &["changelog", "changes", "contributing", "news", "notes", "readme", "todo"];
+    &["CHANGELOG", "CHANGES", "CONTRIBUTING", "NEWS", "NOTES", "README", "TODO"];
 
 /// The directories that hold other people's code.
 const DEPENDENCIES: &[&str] = &["node_modules", "site-packages", "vendor"];
@@ -53,13 +53,11 @@ pub enum FileKind {
 
 impl FileKind {
     pub fn of(path: &Path) -> FileKind {
-        let is_one_of = |name: Option<&std::ffi::OsStr>, all: &[&str]| {
-            name.is_some_and(|name| all.iter().any(|known| name.eq_ignore_ascii_case(known)))
-        };
-        if is_one_of(path.extension(), SOURCE_EXTENSIONS) {
+        let extension = path.extension().unwrap_or_default();
+        let is_among = |all: &[&str]| all.iter().any(|known| extension.eq_ignore_ascii_case(known));
+        if is_among(SOURCE_EXTENSIONS) {
             FileKind::Source
-        } else if is_one_of(path.extension(), PROSE_EXTENSIONS)
-            || is_one_of(path.file_name(), PROSE_NAMES)
+        } else if is_among(PROSE_EXTENSIONS) || PROSE_NAMES.iter().any(|name| path.ends_with(name))
         {
             FileKind::Prose
         } else {

@@ -81,6 +81,8 @@ pub struct ConfigSyntax {
     pub providers: &'static [&'static str],
     /// Evidence that the text creates the provider that is modeled.
     pub default_provider: &'static [&'static str],
+    /// Evidence of a call that waits for the lock without a time limit, if no option sets one.
+    pub blocking_calls: &'static [&'static str],
     /// The names that identify the library in an excerpt that has none of the `locks`.
     pub excerpt_markers: &'static [&'static str],
     /// Whether a lock is a line with a bare `SET … NX` command, rather than one of the `locks`.
@@ -122,6 +124,7 @@ impl ConfigSyntax {
             clients: &[],
             providers: &[],
             default_provider: &[],
+            blocking_calls: &[],
             excerpt_markers: &[],
             is_command: false,
             options: &[],

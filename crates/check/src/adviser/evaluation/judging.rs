@@ -33,27 +33,35 @@ impl Evaluation {
         }
     }
 
-    /// Returns whether a stated requirement was not checked, or is missed only with assumed settings.
+    /// Returns whether a requirement that decides a pass was not checked, or is missed only with
+    /// assumed settings.
     pub fn has_open_requirement(&self) -> bool {
-        self.stated_statuses().any(|(_, status)| match status {
+        self.decisive_statuses().into_iter().any(|status| match status {
             RequirementStatus::NotChecked(_) => true,
             RequirementStatus::Missed { guesses } => !guesses.is_empty(),
             RequirementStatus::Met { .. } | RequirementStatus::Accepted => false,
         })
     }
 
-    /// Returns the guesses without which a stated requirement is not known to be met. A leader that
-    /// meets one must also step down in time. A lock with errors has nothing to confirm.
+    /// Returns the guesses without which a requirement that decides a pass is not known to be met. A
+    /// lock with errors has nothing to confirm.
     pub fn unconfirmed(&self) -> KeySet {
-        let is_met = |status: &RequirementStatus| matches!(status, RequirementStatus::Met { .. });
-        let mut met: Vec<RequirementStatus> =
-            self.stated_statuses().map(|(_, status)| status).filter(is_met).collect();
-        if met.is_empty() || self.has_errors() {
+        if self.has_errors() {
             return KeySet::default();
         }
+        let met = self.decisive_statuses().into_iter().filter(|status| status.is_met());
+        met.flat_map(|status| status.guesses().keys()).collect()
+    }
 
-        met.extend(self.status(Requirement::Partition).filter(is_met));
-        met.into_iter().flat_map(|status| status.guesses().keys()).collect()
+    /// Returns the statuses of the stated requirements. A leader that meets one of those must also
+    /// step down in time.
+    fn decisive_statuses(&self) -> Vec<RequirementStatus> {
+        let mut statuses: Vec<RequirementStatus> =
+            self.stated_statuses().map(|(_, status)| status).collect();
+        if statuses.iter().any(|status| status.is_met()) {
+            statuses.extend(self.status(Requirement::Partition));
+        }
+        statuses
     }
 
     /// Returns whether a setting that another file may set leaves a requirement unchecked that every

@@ -10,6 +10,7 @@ use crate::schema::{ABORT, LEASE, MAX_SESSION, TICK, WORKLOAD};
 pub static SYNTAX: ConfigSyntax = ConfigSyntax {
     locks: &[LockSyntax::new("InterProcessMutex"), LockSyntax::new("LeaderLatch")],
     clients: &["CuratorFrameworkFactory.newClient", "CuratorFrameworkFactory.builder"],
+    blocking_calls: &[".acquire()"],
     providers: &["connectionStateErrorPolicy", "simulatedSessionExpirationPercent"],
     options: &[
         OptionSyntax {

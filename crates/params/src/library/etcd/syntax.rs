@@ -12,6 +12,7 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
         option_prefix: Some("concurrency.With"),
         ..LockSyntax::new("concurrency.NewSession")
     }],
+    blocking_calls: &[".lock(ctx", ".lock(context."],
     excerpt_markers: &["concurrency.NewMutex", "concurrency.NewElection", "concurrency.WithTTL"],
     options: &[
         OptionSyntax::new(
