@@ -125,11 +125,12 @@ impl<'a> Marker<'a> {
                 return None;
             }
 
+            let undashed = rest.trim_start().trim_start_matches("- ");
+            let is_before_pair =
+                rest.starts_with(char::is_whitespace) && starts_with_pair(undashed, keys);
             let after = match rest.trim_start().strip_prefix([':', '：']) {
                 Some(after) => after,
-                None if rest.starts_with(char::is_whitespace) && starts_with_pair(rest, keys) => {
-                    rest
-                }
+                None if is_before_pair => undashed,
                 None => return None,
             };
             Some(Marker { before, after, is_exact: line[at..].starts_with(COMMENT_MARKER) })

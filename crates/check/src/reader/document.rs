@@ -110,16 +110,24 @@ impl Document {
     fn attach_comments(&mut self, text: &str) {
         let Comments { found, near_misses } = Comments::of(text);
         let lines = std::cell::LazyCell::new(|| text.lines().collect::<Vec<&str>>());
+        let mut on_variables = Vec::new();
         for Comment { line, pairs } in found {
-            match self.lock_below(line, &lines) {
-                Some(lock) => {
-                    lock.comment += &pairs;
-                    lock.is_ambiguous = false;
-                }
-                None => {
-                    self.stray_comments.push(StrayComment { line, reason: StrayReason::NoLock })
-                }
+            let Some(index) = self.lock_below(line, &lines) else {
+                self.stray_comments.push(StrayComment { line, reason: StrayReason::NoLock });
+                continue;
+            };
+            let lock = &mut self.locks[index];
+            lock.comment += &pairs;
+            lock.is_ambiguous = false;
+
+            let between = lines.get(line..lock.line - 1).unwrap_or_default();
+            if between.iter().any(|code| assigns(code, lock.receiver())) {
+                on_variables.push(index);
             }
+        }
+        on_variables.dedup();
+        for index in on_variables {
+            self.share_comment(index, &lines);
         }
 
         for line in near_misses {
@@ -128,10 +136,27 @@ impl Document {
         self.stray_comments.sort_by_key(|comment| comment.line);
     }
 
-    /// Returns the lock that the comment on line `number` of `lines` is right above, or within.
-    fn lock_below(&mut self, number: usize, lines: &[&str]) -> Option<&mut FoundLock> {
+    /// Gives the comment of the lock at `index`, which is above the variable on which that lock is
+    /// taken, to the later calls on that variable that have no comment of their own.
+    fn share_comment(&mut self, index: usize, lines: &[&str]) {
+        let first = self.locks[index].clone();
+        let below = lines.iter().skip(first.line);
+        let scope_end =
+            first.line + below.take_while(|code| !assigns(code, first.receiver())).count();
+        for lock in &mut self.locks[index + 1..] {
+            let is_same = lock.kind == first.kind && lock.receiver() == first.receiver();
+            if is_same && lock.line <= scope_end && lock.comment.is_empty() {
+                lock.comment.clone_from(&first.comment);
+            }
+        }
+    }
+
+    /// Returns the index of the lock that the comment on line `number` of `lines` is right above, or
+    /// within.
+    fn lock_below(&self, number: usize, lines: &[&str]) -> Option<usize> {
         const MAX_DISTANCE: usize = 8;
-        let lock = self.locks.iter_mut().find(|lock| number <= *lock.lines.end())?;
+        let index = self.locks.iter().position(|lock| number <= *lock.lines.end())?;
+        let lock = &self.locks[index];
 
         // The comment may be meant for a lock that was not recognized, or is not modeled.
         let between = lines.get(number..lock.lines.start() - 1).unwrap_or_default();
@@ -141,6 +166,14 @@ impl Document {
         if between.len() > MAX_DISTANCE || between.iter().any(is_gap) || has_other_lock {
             return None;
         }
-        Some(lock)
+        Some(index)
     }
+}
+
+/// Returns whether a line of code assigns a lock object, such as Redisson's `RLock`, to `variable`.
+fn assigns(code: &str, variable: &str) -> bool {
+    code.split_once('=').is_some_and(|(target, value)| {
+        let mut names = target.split(|letter: char| !letter.is_alphanumeric() && letter != '_');
+        !variable.is_empty() && value.contains("Lock(") && names.any(|name| name == variable)
+    })
 }

@@ -248,6 +248,11 @@ impl FoundLock {
         KeywordSet::EMPTY.with(self.unmodeled.iter().filter(is_open).chain(added))
     }
 
+    /// Returns the name of the variable on which the lock's call is made.
+    pub(super) fn receiver(&self) -> &str {
+        self.signature.split(' ').next().unwrap_or_default()
+    }
+
     /// Returns the line above which the lock's `locksim:` comment belongs, from 1.
     pub fn first_line(&self) -> usize {
         *self.lines.start()

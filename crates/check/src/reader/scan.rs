@@ -498,7 +498,8 @@ impl<'a> Scan<'a> {
     fn waits_forever(&self, site: &LockSite, readings: &[Reading]) -> bool {
         let syntax = self.kind.syntax;
         if !syntax.all_options().any(|option| option.key == Some(&schema::MAX_WAIT)) {
-            return self.source.mentions(syntax.blocking_calls);
+            return self.source.mentions(syntax.blocking_calls)
+                && !self.source.mentions(syntax.time_limits);
         }
         match readings.iter().find(|reading| reading.key == Some(&schema::MAX_WAIT)) {
             Some(limit) => limit.value.as_deref() == Some("auto"),

@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use super::sources::{Message, SourceFile};
 use crate::input::Input;
-use crate::query::keys_in;
+use crate::query::{CheckQuery, keys_in};
 use crate::reader::{FoundLock, Reading, Role};
 
 /// The flag that kubebuilder gives an operator, which may declare it in any of its files.
@@ -28,20 +28,27 @@ struct Entry<'a> {
 }
 
 /// Gives each lock the defaults that other files have for it, and removes each entry that is only a
-/// part of another. Returns a notice for each of those. What a lock still assumes afterward is
+/// part of another. Returns the messages about that. What a lock still assumes afterward is
 /// unknown if another file may set it.
 pub(super) fn join_parts(files: &mut [SourceFile]) -> Vec<Message> {
-    let mut notices = Vec::new();
+    let mut messages = Vec::new();
     let all: Vec<Entry> = files.iter().flat_map(Entry::all_in).collect();
     let mut join = |entry: Entry| {
         if entry.is_part(&all) {
-            notices.push(Message::Notice(format!(
+            messages.push(Message::Notice(format!(
                 "{}:{} is not counted as a lock of its own, because it only configures others.",
                 entry.file.name, entry.lock.line
             )));
             return None;
         }
-        let mut lock = entry.with_settings_of(&entry.sources(&all));
+        let sources = entry.sources(&all);
+        if have_rival_comments(&sources) && entry.lock.comment.is_empty() {
+            messages.push(Message::Error(format!(
+                "{}:{}: These flags may belong to several programs, whose comments differ. State their requirements in a comment of their own.",
+                entry.file.name, entry.lock.line
+            )));
+        }
+        let mut lock = entry.with_settings_of(&sources);
         let is_rival =
             |other: &&SourceFile| !other.shared_options.is_empty() && other.name != entry.file.name;
         let mut rivals: Vec<&SourceFile> = files.iter().filter(is_rival).collect();
@@ -58,7 +65,17 @@ pub(super) fn join_parts(files: &mut [SourceFile]) -> Vec<Message> {
     for (file, locks) in files.iter_mut().zip(joined) {
         file.document.locks = locks;
     }
-    notices
+    messages
+}
+
+/// Returns whether two programs among `sources` have different comments.
+fn have_rival_comments(sources: &[Entry]) -> bool {
+    let programs = sources.iter().filter(|source| source.lock.defaults.is_none());
+    let comments: Vec<&String> = programs
+        .map(|program| &program.lock.comment)
+        .filter(|comment| !comment.is_empty())
+        .collect();
+    comments.iter().any(|comment| *comment != comments[0])
 }
 
 impl<'a> Entry<'a> {
@@ -117,8 +134,11 @@ impl<'a> Entry<'a> {
         match self.lock.role {
             // A deployment without durations runs the program with its own.
             Role::Lock => {
-                with_role(Role::Flags)
-                    .any(|flags| matches!(&flags.sources(all)[..], [only] if is_self(only)))
+                let replaces_self = |flags: &Entry| {
+                    matches!(&flags.sources(all)[..], [only] if is_self(only))
+                        && flags.keeps_requirements_of(self)
+                };
+                with_role(Role::Flags).any(replaces_self)
                     && !with_role(Role::Switch)
                         .any(|switch| switch.sources(all).iter().any(is_self))
             }
@@ -130,6 +150,17 @@ impl<'a> Entry<'a> {
             }
             Role::Switch => !self.sources(all).is_empty(),
         }
+    }
+
+    /// Returns whether this entry's comment changes none of the requirements of `program`.
+    fn keeps_requirements_of(self, program: Entry) -> bool {
+        let merged = Input::merge_pairs(&program.lock.comment, &self.lock.comment);
+        let kept: Vec<String> = CheckQuery::parse(&merged).0.requirements.pairs().collect();
+        CheckQuery::parse(&program.lock.comment)
+            .0
+            .requirements
+            .pairs()
+            .all(|pair| kept.contains(&pair))
     }
 
     /// Returns what the entry passes on: a client's defaults, or all settings of a program.
@@ -149,6 +180,8 @@ impl<'a> Entry<'a> {
                     .keys()
                     .filter(|key| source.lock.absent.contains(key));
                 lock.absent = lock.absent.keys().chain(open).collect();
+            }
+            if is_program && !have_rival_comments(sources) {
                 // Each deployment has to confirm the defaults of the program's flags by itself.
                 let is_shared =
                     |pair: &&str| !keys_in(pair).keys().any(|key| source.lock.is_guess(key));

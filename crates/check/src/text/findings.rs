@@ -479,7 +479,7 @@ impl Context<'_> {
         wording(
             summary,
             format!(
-                "{waits}{release} This happens without any fault. If a second run only wastes work, state protects=work."
+                "{waits}{release} This happens without any fault. If a second run only wastes work, state protects=work. If the lock is for one item and not for the run, state workload=update."
             ),
         )
     }

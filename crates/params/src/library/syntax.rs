@@ -83,6 +83,8 @@ pub struct ConfigSyntax {
     pub default_provider: &'static [&'static str],
     /// Evidence of a call that waits for the lock without a time limit, if no option sets one.
     pub blocking_calls: &'static [&'static str],
+    /// Evidence that the text gives the [`blocking_calls`](Self::blocking_calls) a time limit.
+    pub time_limits: &'static [&'static str],
     /// The names that identify the library in an excerpt that has none of the `locks`.
     pub excerpt_markers: &'static [&'static str],
     /// Whether a lock is a line with a bare `SET … NX` command, rather than one of the `locks`.
@@ -125,6 +127,7 @@ impl ConfigSyntax {
             providers: &[],
             default_provider: &[],
             blocking_calls: &[],
+            time_limits: &[],
             excerpt_markers: &[],
             is_command: false,
             options: &[],

@@ -13,6 +13,7 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
         ..LockSyntax::new("concurrency.NewSession")
     }],
     blocking_calls: &[".lock(ctx", ".lock(context."],
+    time_limits: &[".withtimeout(", ".withdeadline("],
     excerpt_markers: &["concurrency.NewMutex", "concurrency.NewElection", "concurrency.WithTTL"],
     options: &[
         OptionSyntax::new(
