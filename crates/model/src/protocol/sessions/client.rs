@@ -3,7 +3,7 @@
 use crate::context::Context;
 use crate::counter::counters;
 use crate::event::{AbortReason, EventKind, SkipReason};
-use crate::event_queue::Timer;
+use crate::event_queue::{ScheduledEvent, Timer};
 use crate::fact::{AbandonReason, Fact};
 use crate::message::{Message, Reply, Request};
 use crate::node::{ClientId, LockValue, Node, ServerId, Token};
@@ -622,6 +622,10 @@ impl SessionLock {
         if self.reconnect_at.is_some() {
             return;
         }
+        // A client that keeps reconnecting would otherwise leave a timer behind each time.
+        context
+            .event_queue
+            .cancel(|event| *event == ScheduledEvent::ClientTimer(self.id, Timer::Renew));
         self.renewal_sent_at = Some(context.now);
         self.renew_at = Some(context.now + reply_timeout(self.options.max_latency));
         context.set_timer(
