@@ -184,8 +184,9 @@ impl ToleranceSearch {
 
     /// Returns whether a disruption of this duration is known to cost the holder its lock, which is
     /// possible even if the [`limit`](Self::limit) is unknown.
-    pub fn loses_lock(self, duration: Duration) -> bool {
-        ToleranceSearch { margin: Duration::ZERO, ..self }.probe_all(duration) == ProbeResult::Lost
+    pub fn loses_lock(&self, duration: Duration) -> bool {
+        let exact = ToleranceSearch { runs: self.runs.clone(), margin: Duration::ZERO, ..*self };
+        exact.probe_all(duration) == ProbeResult::Lost
     }
 
     pub(super) fn probe_all(&self, duration: Duration) -> ProbeResult {
@@ -262,6 +263,9 @@ impl ToleranceSearch {
                 ProbeResult::Lost => {
                     return match self.run_that_loses_without_fault() {
                         Some(run) => impossible(Injection { run, ..worst }),
+                        None if self.loses_lock(Duration::from_millis(1)) => {
+                            WorstCase { duration: LimitValue::Finite(Duration::ZERO), injection }
+                        }
                         // Only the safety margin fails, which is a bound and not a run.
                         None => WorstCase { duration: LimitValue::Unknown, injection },
                     };
@@ -284,16 +288,7 @@ impl ToleranceSearch {
     /// Returns the longest disruption worth trying: a holder that tolerates this duration tolerates
     /// any duration. The extra minute allows for the service's periodic expiry scans.
     pub(super) fn saturation_duration(&self) -> Duration {
-        let run = &self.runs[0];
-        let profile = run.profile();
-        let silence = match profile.protocol {
-            Protocol::Sessions(rules) => rules.session_loss_timeout.extra,
-            Protocol::Keys(_) | Protocol::Record(_) | Protocol::Connection(_) => Duration::ZERO,
-        };
-        silence
-            + profile.lease().unwrap_or_default() * 2
-            + run.deadline.unwrap_or_default()
-            + Duration::from_secs(60)
+        runs::longest_deadline(&self.runs[0]) + Duration::from_secs(60)
     }
 
     /// Calls `visit` at every injection point of every run, until the lock is not known to be kept,

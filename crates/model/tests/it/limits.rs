@@ -6,13 +6,13 @@ use locksim_model::event::{AbortReason, Attempt, LockEndReason, SkipReason};
 use locksim_model::limits::{
     DataLoss, Limit, LimitValue, Limits, OutageLimit, failover_time, max_work, pause_tolerance,
 };
-use locksim_model::protocol::Protocol;
 use locksim_model::search::Bounds;
 use locksim_model::{
     Clients, Duration, Event, EventKind, Fault, FaultList, OutageMode, Outcome, OutcomeClass,
     Property, ReleaseTiming, Service, ServiceKind, Setup, Start, Time, Trace, WorkloadKind,
 };
-use locksim_params::{AnalysisOptions, Keyword, Params, Resolved, StartTimes};
+use locksim_params::library::LibraryId;
+use locksim_params::{AnalysisOptions, Keyword, Params, Query, Resolved, StartTimes};
 use locksim_test_support::{
     A, B, SimulatedRun, any_setups, at_millis, first_acquisition, millis, no_lock_is_lost,
     resolve_query, run, sample, seconds, start_search, sweep,
@@ -240,10 +240,6 @@ fn first_holder_and_waiter_survive_pause_within_limit_at_every_step() {
             let starts = StartTimes::default().with(B, Duration::ZERO).with(second, gap);
             let params =
                 Params { clients: 2, starts, faults: FaultList::default(), ..*lock.params() };
-            // A Redis key expires on a whole millisecond. A waiter that polls at random times can
-            // therefore get a lease that is up to 1 ms shorter, which the limits ignore.
-            let polls = second == A && matches!(lock.setup().profile().protocol, Protocol::Keys(_));
-            let duration = duration.saturating_sub(millis(polls.into()));
             let mut world = World::new(&run(params).setup);
             while let Some(at) = world.next_event_time() {
                 let pause = Fault::pause(A, duration).with_start(Start::At(at));
@@ -629,4 +625,32 @@ fn lease_check_after_many_renewals_limits_the_pause() {
         let lock = *resolve_query(&format!("service=consul&check=on&{timing}")).setup();
         assert!(pause_tolerance(&lock).duration.is_within(lock.granted_lease()), "{timing}");
     }
+}
+
+#[test]
+fn every_limit_is_known_with_default_settings() {
+    let libraries = LibraryId::KEYWORDS.iter().map(|library| format!("library={library}"));
+    let services = ServiceKind::KEYWORDS.iter().map(|service| format!("service={service}"));
+    let mut unknown = Vec::new();
+    for lock in libraries.chain(services) {
+        for workload in WorkloadKind::KEYWORDS {
+            for work in ["30", "5m", "1h"] {
+                let query = format!("{lock}&workload={workload}&work={work}");
+                let limits = Limits::of(Query::parse(&query).0.run().setup());
+                let outages = limits.outages.iter().map(|outage| outage.limit);
+                let mut all = outages.chain([limits.pause, limits.failover]);
+                if all.any(|limit| limit.duration == LimitValue::Unknown) {
+                    unknown.push(query);
+                }
+            }
+        }
+    }
+    assert_eq!(unknown, [""; 0]);
+}
+
+#[test]
+fn holder_that_the_shortest_outage_stops_tolerates_none() {
+    let lock = resolve_query("library=curator&work=300");
+    let limit = Limits::of(lock.setup()).outage(OutageMode::Refuse);
+    assert_eq!(limit.duration, LimitValue::Finite(Duration::ZERO));
 }

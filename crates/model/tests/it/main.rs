@@ -18,6 +18,7 @@ mod libraries;
 mod limit_bounds;
 mod limits;
 mod messages;
+mod oracle;
 mod outages;
 mod outcomes;
 mod partitions;

@@ -75,6 +75,9 @@ fn base_run(lock: &Setup, is_outage: bool) -> Setup {
 /// Adds the [`worst_offsets`] of `run` to `runs`, for each party that can end A's lease.
 fn add_worst_offsets(runs: &mut Vec<Setup>, run: Setup, is_outage: bool) {
     runs.extend(worst_offsets(run, is_outage));
+    if matches!(run.profile().protocol, Protocol::Keys(_)) {
+        runs.extend(with_shortest_keys(run));
+    }
 
     // Before an outage begins, it is still the service that ends a lease.
     let may_expire = !all_renew_until_release(&run) || run.can_expire_without_fault();
@@ -126,9 +129,10 @@ fn with_min_hold_as_work(run: &Setup) -> Option<Setup> {
 /// begins when part of the lease has already elapsed.
 fn with_queue_wait_as_work(run: &Setup) -> Option<Setup> {
     let work = run.clients[B].work;
+    // Longer work outlasts the lease by itself, wherever the outage begins.
     let wait_matters = all_renew_until_release(run)
         && !run.workload.kind().repeats()
-        && work < run.granted_lease();
+        && work < longest_deadline(run);
     if !wait_matters {
         return None;
     }
@@ -140,6 +144,17 @@ fn with_queue_wait_as_work(run: &Setup) -> Option<Setup> {
             client
         }
     }))
+}
+
+/// Returns a bound on the time after a renewal at which the service or the library gives up the lock.
+/// A library may do so well after the lease has expired.
+pub fn longest_deadline(run: &Setup) -> Duration {
+    let profile = run.profile();
+    let silence = match profile.protocol {
+        Protocol::Sessions(rules) => rules.session_loss_timeout.extra,
+        Protocol::Keys(_) | Protocol::Record(_) | Protocol::Connection(_) => Duration::ZERO,
+    };
+    silence + profile.lease().unwrap_or_default() * 2 + run.deadline.unwrap_or_default()
 }
 
 /// Returns one run in which A acquires the lock first, and runs in which A waits behind one or more
@@ -173,7 +188,7 @@ fn worst_offsets(run: Setup, is_outage: bool) -> [Setup; 2] {
 
     let first = run.clients[A].start + lease;
     let last = if run.has_renewals() && !profile.scan_period.is_zero() {
-        last_expiry(&run).unwrap_or(first)
+        last_renewal(&run).map_or(first, |renewal| renewal.valid_until)
     } else {
         first
     };
@@ -188,11 +203,23 @@ fn worst_offsets(run: Setup, is_outage: bool) -> [Setup; 2] {
     [first, last].map(|expiry| align_to_tick(run, expiry.since(Time::ZERO) + transit + lead))
 }
 
-/// Returns the time at which A's lease expires after its last renewal.
-fn last_expiry(run: &Setup) -> Option<Time> {
+/// Returns copies of `run` in which A's first or last key is set at the very end of a millisecond. A
+/// server counts whole milliseconds, so such a key has the shortest life.
+fn with_shortest_keys(run: Setup) -> impl Iterator<Item = Setup> {
+    let requested = run.clients[A].start + run.latency;
+    let renewed = if run.has_renewals() { last_renewal(&run) } else { None };
+    let set_times = [Some(requested), renewed.map(|renewal| renewal.confirmed_at - run.latency)];
+    set_times.into_iter().flatten().map(move |at| {
+        let elapsed = at.since(Time::ZERO) + MICROSECOND;
+        run.with_start_delay(elapsed.round_up(Duration::from_millis(1)).saturating_sub(elapsed))
+    })
+}
+
+/// Returns A's last renewal.
+fn last_renewal(run: &Setup) -> Option<Renewal> {
     // A leader has no last renewal, and faults are injected only into its first steps.
     let max_events = if run.workload.kind().is_leader() { FIRST_EVENTS } else { usize::MAX };
-    renewals(run, max_events).last().map(|renewal| renewal.valid_until)
+    renewals(run, max_events).last()
 }
 
 /// Returns the starts of the outages whose first error reaches A exactly one retry window before

@@ -2,6 +2,7 @@
 
 pub mod brute_force;
 pub mod model_checker;
+pub mod oracle;
 
 use locksim_model::engine::World;
 use locksim_model::search::Bounds;
