@@ -551,7 +551,12 @@ impl SessionLock {
                 self.retry_at = Some(context.now);
                 self.acquire(context);
             }
-            SessionState::Queued | SessionState::Holding => self.renew(context),
+            SessionState::Queued | SessionState::Holding => {
+                // A client that keeps reconnecting would otherwise leave a timer behind each time.
+                let timer = ScheduledEvent::ClientTimer(self.id, Timer::Renew);
+                context.event_queue.cancel(|event| *event == timer);
+                self.renew(context);
+            }
             SessionState::Releasing => self.release(context),
             SessionState::Lost => {}
         }
@@ -622,10 +627,6 @@ impl SessionLock {
         if self.reconnect_at.is_some() {
             return;
         }
-        // A client that keeps reconnecting would otherwise leave a timer behind each time.
-        context
-            .event_queue
-            .cancel(|event| *event == ScheduledEvent::ClientTimer(self.id, Timer::Renew));
         self.renewal_sent_at = Some(context.now);
         self.renew_at = Some(context.now + reply_timeout(self.options.max_latency));
         context.set_timer(
