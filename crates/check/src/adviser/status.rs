@@ -1,5 +1,4 @@
-//! The status of a requirement and of a lock. The headline, the page, the JSON and the exit code
-//! all derive from these.
+//! The status of a requirement and of a lock. Every output takes its verdict from these.
 
 use serde::{Deserialize, Serialize};
 

@@ -17,8 +17,9 @@ impl Input {
         let (Input { query, .. }, notices) = Input::new(None, query_string.trim_start_matches('?'));
         let found = found.filter(|lock| lock.kind.describes(&query.lock));
         let read = found.as_ref().map(|lock| Input::new(Some(lock.clone()), "").0);
+        let url_keys = keys_in(query_string);
         let is_stated = |key: &&Key| {
-            let is_in_url = keys_in(query_string).contains(key);
+            let is_in_url = url_keys.contains(key);
             let Some(read) = &read else { return is_in_url };
             let differs = read.query.setting_pair(key) != query.setting_pair(key);
             differs || (is_in_url && read.reading(key).is_none())

@@ -173,7 +173,11 @@ impl Document {
 /// Returns whether a line of code assigns a lock object, such as Redisson's `RLock`, to `variable`.
 fn assigns(code: &str, variable: &str) -> bool {
     code.split_once('=').is_some_and(|(target, value)| {
-        let mut names = target.split(|letter: char| !letter.is_alphanumeric() && letter != '_');
-        !variable.is_empty() && value.contains("Lock(") && names.any(|name| name == variable)
+        !variable.is_empty() && value.contains("Lock(") && has_name(target, variable)
     })
+}
+
+/// Returns whether `text` has `name`, other than as a part of a longer name.
+pub fn has_name(text: &str, name: &str) -> bool {
+    text.split(|letter: char| !letter.is_alphanumeric() && letter != '_').any(|word| word == name)
 }

@@ -191,10 +191,10 @@ impl FoundLock {
         let mut query = self.kind.pair();
         let schedule = self.reading(&schema::EVERY);
         let mut except = keys_in(stated);
-        let has_job =
-            |workload: &str| WorkloadKind::from_keyword(workload) == Some(WorkloadKind::Cron);
-        let is_job = value_in(stated, &schema::WORKLOAD)
-            .map_or(schedule.is_some(), |workload| has_job(&workload));
+        let is_job = match value_in(stated, &schema::WORKLOAD) {
+            Some(workload) => WorkloadKind::from_keyword(&workload) == Some(WorkloadKind::Cron),
+            None => schedule.is_some(),
+        };
         // The user says that the schedule in the text is not that of this lock.
         if schedule.is_some() && !is_job {
             except = except.with(&schema::EVERY).with(&schema::SCHEDULE);

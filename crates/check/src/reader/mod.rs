@@ -27,7 +27,9 @@ mod source;
 mod values;
 
 pub use comment::{COMMENT_MARKER, has_comment};
-pub use document::{Document, MAX_TEXT_LEN, ReadError, StrayComment, StrayReason, has_lock, read};
+pub use document::{
+    Document, MAX_TEXT_LEN, ReadError, StrayComment, StrayReason, has_lock, has_name, read,
+};
 pub use edit::{Edit, Hunk, edit, fragment};
 pub use lock::{FoundLock, LockKind, Reading, Role};
 pub use other_locks::OtherLock;

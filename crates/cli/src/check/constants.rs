@@ -3,6 +3,7 @@
 use std::fs::File;
 use std::path::{Path, PathBuf, absolute};
 
+use locksim_check::reader::has_name;
 use locksim_check::scan::SourceFile;
 use locksim_check::text::ConstantUsage;
 
@@ -39,9 +40,4 @@ pub fn usage_of(constant: &str, file: &SourceFile, arguments: &[&Path]) -> Const
     } else {
         ConstantUsage::Unknown
     }
-}
-
-/// Returns whether `text` has `name`, other than as a part of a longer name.
-fn has_name(text: &str, name: &str) -> bool {
-    text.split(|letter: char| !letter.is_alphanumeric() && letter != '_').any(|word| word == name)
 }

@@ -107,7 +107,8 @@ fn start_times(run: &Setup, claim: Claim, random: &mut ChaCha8Rng) -> Vec<Time> 
 fn first_tenure(run: &Setup, claim: Claim) -> Vec<Event> {
     let end = run.last_start() + cycle(run) * 3;
     let is_leader = run.workload.kind().is_leader();
-    let (mut world, mut events) = (World::new(run), Vec::new());
+    let mut world = World::new(run);
+    let mut events = Vec::new();
     let mut own: Vec<Event> = Vec::new();
     while !(is_leader && world.now() > end) && world.step(&mut events).is_continue() {
         for event in events.drain(..) {
