@@ -4,22 +4,22 @@
 
 mod check;
 mod grade;
+mod progress;
 
 use std::collections::BTreeMap;
 use std::error::Error;
 use std::io::{self, ErrorKind, IsTerminal as _, Write as _};
 use std::path::PathBuf;
 use std::process::ExitCode;
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use clap::{Args, Parser, ValueEnum};
-use indicatif::ProgressBar;
 use locksim_analysis::Run;
 use locksim_analysis::assumption::{Assumption, LimitKind};
 use locksim_model::fault::SearchTier;
 use locksim_model::limits::{DataLoss, Limit, LimitValue, Limits, OutageLimit};
-use locksim_model::search::{Bounds, FaultKinds, Search, SearchResult};
+use locksim_model::search::{Bounds, FaultKinds, Search};
 use locksim_model::{FaultKind, Property};
 use locksim_params::alias::Scope;
 use locksim_params::search::{parse_kinds, parse_max_faults, parse_property};
@@ -31,12 +31,9 @@ use locksim_view::export;
 use locksim_view::text::assumption::describe_assumption;
 use locksim_view::text::library::validation_error;
 use locksim_view::text::limits::{ASSUMPTIONS, caveats, limit_rows};
-use locksim_view::text::search::{SearchSummary, answer_label, describe_bounds, format_run_count};
+use locksim_view::text::search::{SearchSummary, answer_label, describe_bounds};
 use locksim_view::text::{format_exact, log_text, property_clause, run_summary};
 use serde_json::json;
-
-/// How long a search runs before it starts to show progress.
-const PROGRESS_DELAY: Duration = Duration::from_millis(300);
 
 const EXAMPLES: &str = "\
 Examples:
@@ -236,7 +233,7 @@ type Output = Result<Vec<u8>, Box<dyn Error + Send + Sync>>;
 fn run(query: &ResolvedQuery, format: RunFormat) -> Output {
     let scene = Scene::of(query, Placement::Page);
     let Scene { run, verdict, .. } = &scene;
-    let titled_diagram = || diagram::titled_diagram(&scene, query);
+    let titled_diagram = || diagram::titled_diagram_with(&scene, query, progress::failure_map);
     match format {
         RunFormat::Text => {
             let summary = run_summary(run);
@@ -361,7 +358,7 @@ fn search(query: &ResolvedQuery, bounds: Bounds, budget: u64, format: Format) ->
     let run = query.run();
     let start = Instant::now();
     let result =
-        finish_with_progress(Search::from_space(run.search_space(bounds)).with_budget(budget));
+        progress::finish_search(Search::from_space(run.search_space(bounds)).with_budget(budget));
     let counterexample = result.counterexample.and_then(|setup| run.query_for(&setup));
     match format {
         Format::Text => {
@@ -394,22 +391,4 @@ fn search(query: &ResolvedQuery, bounds: Bounds, budget: u64, format: Format) ->
             format!("{json:#}")
         }
     }
-}
-
-/// Runs `search` to completion. Shows a progress spinner if stderr is a terminal.
-fn finish_with_progress(mut search: Search) -> SearchResult {
-    let spinner = ProgressBar::new_spinner();
-    while search.advance(100_000) {
-        if spinner.elapsed() > PROGRESS_DELAY {
-            let progress = search.progress();
-            let percent = progress.fraction * 100.0;
-            spinner.set_message(format!(
-                "Fault {}: {percent:.0}%, {}",
-                progress.faults,
-                format_run_count(progress.runs)
-            ));
-        }
-    }
-    spinner.finish_and_clear();
-    search.result()
 }

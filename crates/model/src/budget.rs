@@ -29,9 +29,14 @@ impl StepBudget {
         self.steps.get() == 0
     }
 
+    /// Takes `steps` from the budget, or what is left of it.
+    pub(crate) fn spend(&self, steps: u64) {
+        self.steps.update(|left| left.saturating_sub(steps));
+    }
+
     /// Advances `world` by one step. Returns false if the run has ended or the budget is exhausted.
     pub fn step(&self, world: &mut World, observer: &mut dyn Observer) -> bool {
-        self.steps.update(|steps| steps.saturating_sub(1));
+        self.spend(1);
         !self.is_exhausted() && world.step(observer).is_continue()
     }
 }

@@ -419,9 +419,6 @@ pub trait Observer {
 
     /// Handles a read whose fencing token storage records.
     fn on_fenced_read(&mut self, _read: FencedRead) {}
-
-    /// Handles a reply that reaches a waiter in jeopardy, which means that its local lease has expired.
-    fn on_waiter_in_jeopardy(&mut self, _client: ClientId) {}
 }
 
 impl Observer for Vec<Event> {

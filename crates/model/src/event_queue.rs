@@ -52,6 +52,21 @@ impl ScheduledEvent {
         )
     }
 
+    /// Returns whether both events are the same timer. This is much faster than comparing any two
+    /// events, and runs for every renewal.
+    fn is_same_timer(&self, other: &ScheduledEvent) -> bool {
+        use ScheduledEvent::{ClientTimer, LeaseCheck};
+        match (self, other) {
+            (LeaseCheck(server, client), LeaseCheck(other_server, other_client)) => {
+                server == other_server && client == other_client
+            }
+            (ClientTimer(client, timer), ClientTimer(other_client, other_timer)) => {
+                client == other_client && timer == other_timer
+            }
+            _ => false,
+        }
+    }
+
     /// Returns the rank that orders simultaneous events: faults come first, then events in the
     /// [`Node`] order of the node that handles them.
     fn rank(&self) -> u64 {
@@ -165,8 +180,11 @@ impl EventQueue {
         if at == Time::NEVER {
             return;
         }
-        if event.is_lease_timer() {
-            self.cancel(|older| *older == event);
+        if event.is_lease_timer()
+            && let Some(index) =
+                self.entries.iter().rposition(|older| event.is_same_timer(&older.event))
+        {
+            self.entries.remove(index);
         }
         self.sequence += 1;
         let order = event.rank() << (u64::BITS - u8::BITS) | self.sequence;

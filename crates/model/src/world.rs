@@ -4,6 +4,7 @@
 //! search can branch at any step.
 
 mod activity;
+mod cycle;
 mod fast_forward;
 mod faults;
 mod injection;
@@ -14,6 +15,7 @@ mod termination;
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
+pub(crate) use cycle::Cycle;
 pub use fast_forward::FastForward;
 pub use injection::{ActiveNodes, InjectionEffect, InjectionPoint};
 use outages::ActiveOutages;

@@ -19,8 +19,8 @@ use locksim_model::{
 };
 use locksim_params::{AnalysisOptions, Params, Query, Resolved, ResolvedQuery};
 pub use random::{
-    Coverage, any_setups, check_with_hits, custom_setups, logarithmic, long_setups, mixed_setups,
-    sample, seeded, small_setups_with, update_setups, workload_setups,
+    Coverage, any_setups, check_with_hits, custom_setups, extreme_setups, logarithmic, long_setups,
+    mixed_setups, sample, seeded, small_setups_with, update_setups, workload_setups,
 };
 
 /// The client that every scenario injects its fault into.

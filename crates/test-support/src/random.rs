@@ -357,6 +357,28 @@ prop_compose! {
     }
 }
 
+/// Generates any valid query: each parameter of [`any_setups`] that is a duration is either kept, or
+/// drawn from its whole range with every order of magnitude equally likely.
+pub fn extreme_setups() -> impl Strategy<Value = Params> {
+    let duration = |key: &'static Key| match &key.kind {
+        ValueKind::Seconds(range) | ValueKind::SecondsOr(range, _) | ValueKind::Millis(range) => {
+            let bounds = prop_oneof![Just(*range.start()), Just(*range.end())];
+            proptest::option::of(prop_oneof![4 => logarithmic(range.clone()), 1 => bounds]).boxed()
+        }
+        _ => Just(None).boxed(),
+    };
+    let durations: Vec<_> = sampled_keys().map(duration).collect();
+    (any_setups(), durations).prop_map(|(params, durations)| {
+        let mut query = Query::from(params);
+        for (key, duration) in sampled_keys().zip(durations) {
+            if let Some(duration) = duration {
+                (key.set)(&mut query, Value::Duration(duration));
+            }
+        }
+        *query.params.resolve().params()
+    })
+}
+
 /// Returns the configuration for `cases` inputs, which `PROPTEST_RNG_SEED` determines. Prints that
 /// seed once for each test, so that it is part of the output of a failure.
 pub fn seeded(cases: u32) -> ProptestConfig {

@@ -166,6 +166,11 @@ impl Mapper {
         }
     }
 
+    /// Returns the number of runs that have been simulated.
+    pub fn run_count(&self) -> u64 {
+        self.sweeps.iter().map(|sweep| sweep.bisection.samples().len() as u64).sum()
+    }
+
     /// Schedules a run for the end of the axis and for every stop. Returns whether any of those
     /// runs is new.
     fn include_stops(&mut self) -> bool {

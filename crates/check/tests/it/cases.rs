@@ -291,7 +291,8 @@ fn minimum_hold_fits_within_lease_and_job_period() {
 #[test]
 #[ignore = "slow: run by `cargo xtask test --only slow`"]
 fn settings_with_too_many_renewals_are_not_approved() {
-    let assessment = assessment("service=zookeeper&lease=10&interval=0.100001&work=48h");
+    let assessment =
+        assessment("service=etcd&lease=800&work=2&hold=3000&interval=0.1&clients=4&check=on");
     assert!(
         assessment.current.skipped.contains(&(Requirement::Pause, UncheckedReason::UnknownLimit))
     );

@@ -224,7 +224,7 @@ fn fix_for_requirements_of_up_to_48_hours_meets_them_or_leaves_them_unchecked() 
 #[test]
 fn pause_delays_a_timer_even_if_its_own_limit_is_unknown() {
     let Assessment { current, proposed, conflict, .. } = assessment(
-        "service=etcd&workload=cron&lease=5&every=10&work=167984.739&pause=1&skew=0&outage=20",
+        "service=zookeeper&workload=cron&lease=10&interval=8&every=10&work=30&pause=1&skew=0&outage=20",
     );
     assert!(current.skipped.contains(&(Requirement::Pause, UncheckedReason::UnknownLimit)));
     assert!(proposed.is_none() && conflict.is_some());

@@ -3,7 +3,7 @@
 use super::{Action, Client, Phase};
 use crate::context::Context;
 use crate::event::{AbortReason, EventKind, Write};
-use crate::event_queue::Timer;
+use crate::event_queue::{ScheduledEvent, Timer};
 use crate::fault::Anchor;
 use crate::message::Message;
 use crate::node::Node;
@@ -228,6 +228,7 @@ impl Client {
         context.emit(Node::Client(self.id), EventKind::Retrying);
         context.emit(Node::Client(self.id), EventKind::LockRequested);
         context.attempts[self.id.index()] = context.attempts[self.id.index()].next();
+        self.cancel_tenure_timers(context);
         self.task.on_fault();
         self.phase = Phase::Waiting;
         self.held_lock = None;
@@ -255,10 +256,19 @@ impl Client {
     /// Schedules a new attempt after [`RETRY_DELAY`].
     pub(super) fn schedule_retry(&mut self, context: &mut Context) {
         context.emit(Node::Client(self.id), EventKind::Retrying);
+        self.cancel_tenure_timers(context);
         self.begin_attempt(context);
         let at = context.now + RETRY_DELAY + self.protocol.new_session_delay(context);
         context.set_timer(self.id, at, Timer::Acquire);
         self.phase = Phase::AwaitingRetry { at };
+    }
+
+    /// Cancels the timers of a tenure that has ended. They can be hours away, so a leader that keeps
+    /// stepping down would otherwise leave thousands of them in the queue.
+    fn cancel_tenure_timers(&self, context: &mut Context) {
+        context.event_queue.cancel(|event| {
+            matches!(event, ScheduledEvent::ClientTimer(id, Timer::WorkDone | Timer::Renew) if *id == self.id)
+        });
     }
 
     /// Begins a new attempt, with a fresh session or lock value.

@@ -3,7 +3,7 @@
 
 use super::tolerance::{Disruption, Injection};
 use super::worst_case::{
-    A, B, MICROSECOND, align_to_tick, baseline, first_event_time, with_shared_connection,
+    A, B, MICROSECOND, align_to_tick, baseline, events, first_event_time, with_shared_connection,
 };
 use crate::event::EventKind;
 use crate::fault::{Anchor, Extent, Fault, FaultKind, Route, Start, Target};
@@ -12,7 +12,6 @@ use crate::outcome::{Outcome, StorageGuarantee};
 use crate::outcome_tracker::OutcomeTracker;
 use crate::setup::Setup;
 use crate::time::{Duration, Time};
-use crate::trace::Trace;
 use crate::workload::{ReleasePolicy, ReleaseTiming, Workload};
 use crate::world::World;
 
@@ -134,14 +133,13 @@ fn pause_until_next_read(injection: &Injection) -> Duration {
         run.workload = Workload::Update { release, retries };
     }
 
-    let trace = Trace::of(&run);
-    let first = |client, is: fn(EventKind) -> bool| {
-        let event =
-            trace.events.iter().find(|event| event.client() == Some(client) && is(event.kind))?;
+    let mut events = events(&run);
+    let mut next = |client, is: fn(EventKind) -> bool| {
+        let event = events.find(|event| event.client() == Some(client) && is(event.kind))?;
         Some(event.at)
     };
-    let paused = first(A, |kind| matches!(kind, EventKind::Paused { .. }));
-    let read = first(B, |kind| matches!(kind, EventKind::Read { .. }));
+    let paused = next(A, |kind| matches!(kind, EventKind::Paused { .. }));
+    let read = next(B, |kind| matches!(kind, EventKind::Read { .. }));
 
     let pause = paused.zip(read).map(|(paused, read)| read.since(paused)).unwrap_or_default();
     pause.saturating_sub(lock.latency) + Duration::from_millis(1)

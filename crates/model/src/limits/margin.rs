@@ -16,6 +16,8 @@ pub(super) struct Margins {
     pub pause: Duration,
     /// The safety margin that is added to every outage that a holder has to tolerate.
     pub outage: Duration,
+    /// The further safety margin for an outage in which requests are refused.
+    pub refusal: Duration,
     /// The safety margin that is added to the measured failover time.
     pub failover: Duration,
     /// How long a partitioned leader may keep working after its lease expires, regardless of its
@@ -44,6 +46,7 @@ impl Margins {
 /// - Outage: with shorter backoffs at first, a reconnection can fail just before the outage ends,
 ///   and be followed by the longest backoff. This does not apply to a leader that steps down as soon
 ///   as it is disconnected.
+/// - Refusal: that reconnection also waits for its error, which takes a round trip.
 /// - Failover: a waiter whose own session may have expired confirms the session before it takes the
 ///   lock, which costs one more round trip.
 /// - Step-down: a library that has no deadline and checks its lease only periodically notices the
@@ -64,6 +67,7 @@ fn session_margins(lock: &Setup, rules: SessionRules) -> Margins {
     let renewal = renewal_margins(lock);
     Margins {
         outage: renewal.outage + reconnect,
+        refusal: margin_if(!reconnect.is_zero(), lock.max_latency() * 2),
         failover: margin_if(confirms_session, slowest.latency * 2),
         step_down: margin_if(checks_periodically, scan + lock.max_latency() * 3),
         ..renewal

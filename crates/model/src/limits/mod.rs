@@ -11,11 +11,11 @@
 //! has only one. Client A may behave differently from the other clients, which are assumed to
 //! behave like client B.
 //!
-//! A tolerance is not a proof. It ends just below the shortest failure that a search has found, and
-//! that search starts the fault only at [chosen times](ToleranceSearch). If it misses a worse time,
-//! the tolerance is too high.
+//! A tolerance ends just below the shortest fault that costs the holder its lock, at any start time
+//! and any phase of the service's scans. [`ToleranceSearch`] says how that fault is found, and what
+//! the search does not try.
 //!
-//! A limit is unknown if one of its runs reaches the step limit.
+//! A limit is unknown if its search runs out of steps, or if chance decides the worst case.
 
 mod failover;
 mod limit;
@@ -45,8 +45,8 @@ use crate::time::Duration;
 pub struct Limits {
     /// The lease that the service grants. It is [`Duration::FOREVER`] if the lock never expires.
     pub lease: Duration,
-    /// The pause tolerance: the longest process pause during which the holder kept the lock at every
-    /// start time that was tried, in whole milliseconds.
+    /// The pause tolerance: the longest process pause during which the holder keeps the lock, in whole
+    /// milliseconds.
     pub pause: Limit,
     /// The outage tolerance for each outage mode that applies to the service, in whole
     /// milliseconds.
@@ -63,8 +63,7 @@ pub struct Limits {
 pub struct OutageLimit {
     /// The effect of the outage on requests and locks.
     pub mode: OutageMode,
-    /// The longest outage in this mode during which the holder kept the lock at every start time that
-    /// was tried.
+    /// The longest outage in this mode during which the holder keeps the lock.
     pub limit: Limit,
 }
 

@@ -4,8 +4,11 @@ use std::ops::ControlFlow;
 
 use super::limit::{Limit, LimitValue};
 use super::margin::Margins;
-use super::tolerance::{Disruption, ProbeResult, ToleranceSearch};
+use super::tolerance::probe::{OutOfSteps, advance, spend_step};
+use super::tolerance::tenure::Tenure;
+use super::tolerance::{Disruption, MAX_SEARCH_STEPS, runs, scans};
 use super::worst_case::{A, MICROSECOND, baseline};
+use crate::budget::StepBudget;
 use crate::event::{Event, EventKind};
 use crate::fault::{Anchor, Extent, Fault, FaultKind, OutageMode, Start, Target};
 use crate::setup::Setup;
@@ -19,42 +22,19 @@ const PARTITION: Fault =
 /// The result is zero if the leader always steps down first.
 pub fn leader_overlap(setup: &Setup) -> Limit {
     let lock = &baseline(setup);
-    let search = partition_search(lock);
-    let mut worst = Limit {
-        duration: LimitValue::Finite(Duration::ZERO),
-        witness: lock.with_faults([PARTITION.with_start(Start::at_anchor(A, Anchor::Work))]),
-    };
-    let result = search.visit_points(|world, at, run| {
-        let duration = overlap_after_partition(world, at, lock, search.saturation_duration());
-        let limit =
-            Limit { duration, witness: run.with_faults([PARTITION.with_start(Start::At(at))]) };
-        if duration > worst.duration {
-            worst = limit;
-        }
-        match duration {
-            LimitValue::Finite(_) => ProbeResult::Kept,
-            LimitValue::Unknown => ProbeResult::Unknown,
-            LimitValue::Impossible | LimitValue::Unbounded => ProbeResult::Lost,
-        }
-    });
-    // An unknown overlap may be the longest.
-    if result == ProbeResult::Unknown {
-        Limit { duration: LimitValue::Unknown, ..worst }
-    } else {
-        worst
+    let none = no_overlap(lock);
+    match longest_overlap(lock, Duration::FOREVER) {
+        Ok(worst) => worst.limit,
+        Err(OutOfSteps) => Limit { duration: LimitValue::Unknown, ..none },
     }
 }
 
 /// Returns whether a partitioned leader steps down before its lock becomes free, apart from the
 /// [`unavoidable_overlap`].
-pub fn steps_down_in_time(lock: &Setup) -> bool {
-    let search = partition_search(lock);
-    let allowed = unavoidable_overlap(lock);
-    let result = search.visit_points(|world, at, _| {
-        let overlap = overlap_after_partition(world, at, lock, search.saturation_duration());
-        if overlap.is_within(allowed) { ProbeResult::Kept } else { ProbeResult::Lost }
-    });
-    result == ProbeResult::Kept
+pub fn steps_down_in_time(setup: &Setup) -> bool {
+    let allowed = unavoidable_overlap(setup);
+    longest_overlap(&baseline(setup), allowed)
+        .is_ok_and(|worst| !worst.is_lost_without_fault && worst.limit.duration.is_within(allowed))
 }
 
 /// Returns the part of the [`leader_overlap`] that no lease setting can eliminate, because the
@@ -63,48 +43,109 @@ pub fn unavoidable_overlap(lock: &Setup) -> Duration {
     Margins::of(lock).step_down
 }
 
-/// Returns a search over the times at which a partition can start. To a leader, a partition looks
-/// like an outage in which requests hang. The start times are shifted slightly, because the worst
-/// case here is that the library checks its lease just before the lease expires.
-fn partition_search(lock: &Setup) -> ToleranceSearch {
-    ToleranceSearch::new(lock, Disruption::Outage(OutageMode::Hang))
-        .with_start_delay(MICROSECOND * 2)
+fn no_overlap(lock: &Setup) -> Limit {
+    Limit {
+        duration: LimitValue::Finite(Duration::ZERO),
+        witness: lock.with_faults([PARTITION.with_start(Start::at_anchor(A, Anchor::Work))]),
+    }
 }
 
-/// Returns how long a leader that is partitioned at `at` keeps working after its lock has become
-/// free. A leader that is still working after `cutoff` is assumed never to step down.
-fn overlap_after_partition(world: &World, at: Time, lock: &Setup, cutoff: Duration) -> LimitValue {
-    let mut world = world.clone();
-    let mut events = Vec::<Event>::new();
-    world.inject(at, PARTITION, &mut events);
+struct WorstOverlap {
+    limit: Limit,
+    is_lost_without_fault: bool,
+}
 
-    let profile = lock.profile();
-    let mut driver = FastForward::until(at + cutoff);
-    let mut freed = None;
-    while world.now() < at + cutoff {
-        match driver.step(&mut world, &mut events) {
-            ControlFlow::Continue(()) => {}
-            ControlFlow::Break(StopReason::Finished | StopReason::Horizon) => break,
-            ControlFlow::Break(StopReason::StepLimit | StopReason::InvalidSetup) => {
-                return LimitValue::Unknown;
-            }
-        }
-        for event in events.drain(..) {
-            let is_own = event.client() == Some(A);
-            match event.kind {
-                EventKind::LockEnded { client: A, .. } => freed = freed.or(Some(event.at)),
-                // A waiter could poll at exactly this time.
-                EventKind::LocalLeaseExpired if is_own && profile.is_timed_by_waiters() => {
-                    freed = freed.or(Some(event.at))
+/// Returns the longest overlap, or the first that exceeds `enough`.
+fn longest_overlap(lock: &Setup, enough: Duration) -> Result<WorstOverlap, OutOfSteps> {
+    let budget = &StepBudget::of(MAX_SEARCH_STEPS);
+    let mut worst = WorstOverlap { limit: no_overlap(lock), is_lost_without_fault: false };
+    for run in runs::holder_runs(lock, true) {
+        // To a leader, a partition looks like an outage in which requests hang.
+        let tenure = Tenure::of(&run, Disruption::Outage(OutageMode::Hang), budget)?;
+        worst.is_lost_without_fault |= tenure.lost_at.is_some();
+        for window in &tenure.windows {
+            let start = *window.starts.end();
+            let continuous = Handover::of(window.world(Duration::ZERO), start, budget)?;
+            for delay in continuous.worst_delays(&run) {
+                let run = run.with_start_delay(delay);
+                let world = World::new(&runs::simplified(&run));
+                let duration = Handover::of(world, start + delay, budget)?.overlap(&run);
+                if duration > worst.limit.duration {
+                    let witness = run.with_faults([PARTITION.with_start(Start::At(start + delay))]);
+                    worst.limit = Limit { duration, witness };
                 }
-                EventKind::Aborted { .. } if is_own => {
-                    let since = |freed| event.at.since(freed).saturating_sub(profile.lock_delay());
-                    return LimitValue::Finite(freed.map_or(Duration::ZERO, since));
+                if !duration.is_within(enough) {
+                    return Ok(worst);
                 }
-                _ => {}
             }
         }
     }
+    Ok(worst)
+}
 
-    if freed.is_some() { LimitValue::Unbounded } else { LimitValue::Finite(Duration::ZERO) }
+/// The two times between which a partitioned leader works without its lock.
+#[derive(Default)]
+struct Handover {
+    freed_at: Option<Time>,
+    stepped_down_at: Option<Time>,
+}
+
+impl Handover {
+    /// Partitions the leader of `world` at `start`, and follows it until it steps down or never will.
+    fn of(mut world: World, start: Time, budget: &StepBudget) -> Result<Handover, OutOfSteps> {
+        advance(&mut world, start, budget)?;
+        let mut events = Vec::<Event>::new();
+        world.inject(start, PARTITION, &mut events);
+
+        let is_timed_by_waiters = world.setup().profile().is_timed_by_waiters();
+        let end = start + runs::saturation_duration(world.setup());
+        let mut driver = FastForward::until(end);
+        let mut handover = Handover::default();
+        while world.now() < end {
+            spend_step(budget, &world)?;
+            match driver.step(&mut world, &mut events) {
+                ControlFlow::Continue(()) => {}
+                ControlFlow::Break(StopReason::Finished | StopReason::Horizon) => break,
+                ControlFlow::Break(StopReason::StepLimit | StopReason::InvalidSetup) => {
+                    return Err(OutOfSteps);
+                }
+            }
+            for event in events.drain(..) {
+                let is_own = event.client() == Some(A);
+                let is_freed = match event.kind {
+                    EventKind::LockEnded { client, .. } => client == A,
+                    // A waiter could poll at exactly this time.
+                    EventKind::LocalLeaseExpired => is_own && is_timed_by_waiters,
+                    EventKind::Aborted { .. } if is_own => {
+                        return Ok(Handover { stepped_down_at: Some(event.at), ..handover });
+                    }
+                    _ => false,
+                };
+                if is_freed {
+                    handover.freed_at.get_or_insert(event.at);
+                }
+            }
+        }
+        Ok(handover)
+    }
+
+    /// Returns the delays of `run` that can make the overlap longest, if this handover had continuous
+    /// scans: the lease expires at a scan, or the library's deadline just misses one.
+    fn worst_delays(&self, run: &Setup) -> Vec<Duration> {
+        let deadlines = [self.freed_at, self.stepped_down_at.map(|at| at - MICROSECOND)];
+        let mut delays: Vec<Duration> =
+            deadlines.into_iter().flatten().map(|at| scans::delay_until_scan(run, at)).collect();
+        delays.dedup();
+        delays
+    }
+
+    fn overlap(&self, run: &Setup) -> LimitValue {
+        match (self.freed_at, self.stepped_down_at) {
+            (None, _) => LimitValue::Finite(Duration::ZERO),
+            (Some(_), None) => LimitValue::Unbounded,
+            (Some(freed), Some(stepped_down)) => LimitValue::Finite(
+                stepped_down.since(freed).saturating_sub(run.profile().lock_delay()),
+            ),
+        }
+    }
 }

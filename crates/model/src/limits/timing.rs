@@ -2,8 +2,9 @@
 //! and the acquire timeout.
 
 use super::limit::{Limit, LimitValue, bisect};
-use super::tolerance::{Disruption, ProbeResult, ToleranceSearch};
+use super::tolerance::{Disruption, LockFate, MAX_SEARCH_STEPS, ToleranceSearch};
 use super::worst_case::{A, B, baseline, with_max_latency};
+use crate::budget::StepBudget;
 use crate::outcome::Outcome;
 use crate::protocol::Protocol;
 use crate::setup::Setup;
@@ -17,22 +18,23 @@ pub fn max_work(setup: &Setup) -> Limit {
     if !idle.tolerates(Duration::ZERO) {
         return idle.limit();
     }
-    let result = |work| {
-        ToleranceSearch::new(&lock.with_work(work), Disruption::Pause).probe_all(Duration::ZERO)
+    let budget = StepBudget::of(MAX_SEARCH_STEPS);
+    let fate = |work| {
+        ToleranceSearch::new(&lock.with_work(work), Disruption::Pause).fate(Duration::ZERO, &budget)
     };
     // A holder that keeps its lock for three lease durations keeps it indefinitely.
     let cutoff = lock.profile().lease().map_or(lock.max_work_duration(), |lease| lease * 3);
-    let work = match result(cutoff) {
-        ProbeResult::Kept => {
+    let work = match fate(cutoff) {
+        Some(LockFate::Kept) => {
             let witness = lock.with_work(cutoff.max(lock.max_work_duration()));
             return Limit { duration: LimitValue::Unbounded, witness };
         }
-        ProbeResult::Unknown => return Limit { duration: LimitValue::Unknown, witness: *lock },
-        ProbeResult::Lost => bisect(cutoff, |work| result(work) == ProbeResult::Kept),
+        Some(LockFate::Lost) => bisect(cutoff, |work| fate(work) == Some(LockFate::Kept)),
+        None => return Limit { duration: LimitValue::Unknown, witness: *lock },
     };
-    let duration = match result(work + Duration::from_millis(1)) {
-        ProbeResult::Unknown => LimitValue::Unknown,
-        ProbeResult::Kept | ProbeResult::Lost => LimitValue::Finite(work),
+    let duration = match fate(work + Duration::from_millis(1)) {
+        Some(_) => LimitValue::Finite(work),
+        None => LimitValue::Unknown,
     };
     Limit { duration, witness: lock.with_work(work) }
 }

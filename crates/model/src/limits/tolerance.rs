@@ -1,35 +1,37 @@
-//! The longest pause and the longest outage during which no run that is tried loses the lock.
+//! The longest pause and the longest outage that a holder tolerates, at any start time.
 
+mod behavior;
+mod bisection;
 mod monitor;
-mod runs;
-mod starts;
+pub(super) mod probe;
+pub(super) mod runs;
+pub(super) mod scans;
+mod shortest;
+pub(super) mod tenure;
+mod waiters;
 
-use std::ops::ControlFlow;
+pub(super) use monitor::LockFate;
+use probe::OutOfSteps;
+use scans::LostRun;
+use shortest::{Bound, WindowSearch};
+use tenure::{Tenure, Window};
 
-use monitor::LeaseMonitor;
-use starts::{StartTimes, TenurePhases, UpcomingStep};
-
-use super::limit::{Limit, LimitValue, bisect};
+use super::limit::{Limit, LimitValue};
 use super::margin::Margins;
-use super::worst_case::{
-    A, B, baseline, reconnects_at_random, recovers_at_random, with_single_job,
-};
+use super::worst_case::{A, MILLISECOND, baseline, reconnects_at_random, recovers_at_random};
 use crate::budget::StepBudget;
 use crate::fault::{Anchor, Fault, OutageMode, Start};
-use crate::node::Node;
 use crate::protocol::{CleanupPolicy, Protocol, ReleaseMode};
 use crate::random::Backoff;
-use crate::setup::{AbortPolicy, Setup};
+use crate::setup::Setup;
 use crate::time::{Duration, Time};
 use crate::trace::Trace;
-use crate::world::{FastForward, StopReason, World};
 
-/// The maximum number of points at which a fault is injected in each phase of a tenure. Only a holder
-/// that renews very often, and never in an exact cycle, has more steps than this.
-const MAX_INJECTION_POINTS: u64 = 100;
+/// The number of steps after which the search for one limit gives up, and the limit is unknown.
+pub(super) const MAX_SEARCH_STEPS: u64 = 1_500_000;
 
-/// Returns the longest process pause during which the holder keeps the lock at every start time that
-/// [`ToleranceSearch`] tries, in whole milliseconds.
+/// Returns the longest process pause during which the holder keeps the lock at any start time, in
+/// whole milliseconds.
 ///
 /// The result depends on the duration of the work, so set that first with [`Setup::with_work`].
 /// Work that ends before the first renewal tolerates about the lease minus the work, while longer
@@ -38,8 +40,8 @@ pub fn pause_tolerance(lock: &Setup) -> Limit {
     ToleranceSearch::new(lock, Disruption::Pause).limit()
 }
 
-/// Returns the longest outage in `mode` during which the holder keeps the lock at every start time that
-/// [`ToleranceSearch`] tries, in whole milliseconds.
+/// Returns the longest outage in `mode` during which the holder keeps the lock at any start time, in
+/// whole milliseconds.
 pub fn outage_tolerance(setup: &Setup, mode: OutageMode) -> Limit {
     let lock = &baseline(setup);
     if mode == OutageMode::LoseState {
@@ -113,31 +115,17 @@ struct WorstCase {
     injection: Injection,
 }
 
-/// What happens to the holder's lock in one run.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum ProbeResult {
-    Kept,
-    Lost,
-    /// That is not decided, usually because the run was cut short.
-    Unknown,
-}
-
-/// Returns the first of `results` in which the lock is not known to be kept.
-fn all_kept(mut results: impl Iterator<Item = ProbeResult>) -> ProbeResult {
-    results.find(|result| *result != ProbeResult::Kept).unwrap_or(ProbeResult::Kept)
-}
-
 /// A search for the start time at which a disruption is worst for the lock holder.
 ///
-/// A fault is usually worst if it begins just before the holder would have acted, so the search starts
-/// one before each of the holder's steps. It skips the middle of long work and cycles that repeat, and
-/// tries at most 100 steps in each of up to three phases of a tenure.
+/// The search knows no service. It divides the holder's tenure into windows, from one of its steps to
+/// the next. Within a window, the outcome can change only where the order of the holder's events
+/// changes, or where a deadline is crossed. So the search bisects wherever two runs differ in either,
+/// down to 1 µs: over the start times, over the durations, and over the repetitions of a cycle. It
+/// treats a server's periodic scans as continuous, which is their worst phase for every deadline.
 ///
-/// It also tries a few times between steps. A pause also starts 1 µs before a step of the work, and as
-/// late as the library could still report the loss before the work ends. An outage also starts as soon
-/// as the work begins, and so that the library's retry window ends as a renewal is refused.
-///
-/// No other time is tried, so the search can overestimate a tolerance.
+/// It tries every duration at the end of a window, and every start time with the duration that it
+/// reports. So it could miss only a loss that needs both an earlier start and a shorter duration.
+/// Jitter and random backoffs are not searched, but covered by a safety margin.
 #[derive(Debug)]
 pub struct ToleranceSearch {
     /// The fault-free runs into which the disruption is injected. Never empty.
@@ -158,45 +146,60 @@ impl ToleranceSearch {
         let margins = Margins::of(lock);
         let is_random =
             reconnects_at_random(lock) || (disruption.is_outage() && recovers_at_random(lock));
+        let margin = match disruption {
+            Disruption::Pause => margins.pause,
+            Disruption::Outage(OutageMode::Hang) => margins.outage,
+            Disruption::Outage(OutageMode::Refuse | OutageMode::LoseState) => {
+                margins.outage + margins.refusal
+            }
+        };
         ToleranceSearch {
             runs: runs::holder_runs(lock, disruption.is_outage()),
-            margin: if disruption.is_outage() { margins.outage } else { margins.pause },
+            margin,
             disruption,
             backoff: lock.backoff,
             is_exhaustive: !is_random,
         }
     }
 
-    /// Returns the search with every client's start postponed by `delay`. This shifts the clients
-    /// relative to the service's periodic expiry scans.
-    pub(super) fn with_start_delay(mut self, delay: Duration) -> ToleranceSearch {
-        for run in &mut self.runs {
-            *run = run.with_start_delay(delay);
-        }
-        self
-    }
-
-    /// Returns whether the holder keeps the lock during a disruption of exactly this duration, at every
-    /// start time that is tried. That is much faster than computing the [`limit`](Self::limit).
+    /// Returns whether the holder is known to keep the lock during a disruption of exactly this
+    /// duration. That is faster than computing the [`limit`](Self::limit), which also tries shorter ones.
     pub fn tolerates(&self, duration: Duration) -> bool {
-        self.probe_all(duration) == ProbeResult::Kept
+        self.fate(duration, &StepBudget::of(MAX_SEARCH_STEPS)) == Some(LockFate::Kept)
     }
 
     /// Returns whether a disruption of this duration is known to cost the holder its lock, which is
     /// possible even if the [`limit`](Self::limit) is unknown.
     pub fn loses_lock(&self, duration: Duration) -> bool {
-        let exact = ToleranceSearch { runs: self.runs.clone(), margin: Duration::ZERO, ..*self };
-        exact.probe_all(duration) == ProbeResult::Lost
+        self.has_loss(duration, &StepBudget::of(MAX_SEARCH_STEPS)) == Ok(true)
     }
 
-    pub(super) fn probe_all(&self, duration: Duration) -> ProbeResult {
+    /// Returns what a disruption of exactly this duration, plus the safety margin, does to the lock at
+    /// its worst start time, or `None` if that is unknown.
+    pub(super) fn fate(&self, duration: Duration, budget: &StepBudget) -> Option<LockFate> {
+        match self.has_loss(duration + self.margin, budget) {
+            Ok(true) => Some(LockFate::Lost),
+            Ok(false) if self.is_exhaustive => Some(LockFate::Kept),
+            Ok(false) | Err(OutOfSteps) => None,
+        }
+    }
+
+    fn has_loss(&self, duration: Duration, budget: &StepBudget) -> Result<bool, OutOfSteps> {
         if runs::with_shared_lock(&self.runs[0]).is_some() {
-            return ProbeResult::Lost;
+            return Ok(true);
         }
-        match self.visit_points(|world, at, _| self.probe(world, at, duration)) {
-            ProbeResult::Kept if !self.is_exhaustive => ProbeResult::Unknown,
-            result => result,
+        let tenures = self.tenures(budget)?;
+        if tenures.iter().any(|tenure| tenure.lost_at.is_some()) {
+            return Ok(true);
         }
+        if !duration.is_zero() {
+            for window in tenures.iter().flat_map(|tenure| &tenure.windows) {
+                if self.in_window(window, budget).has_loss(duration)? {
+                    return Ok(true);
+                }
+            }
+        }
+        Ok(false)
     }
 
     /// Returns the run and start time for which the disruption is hardest to tolerate.
@@ -204,8 +207,8 @@ impl ToleranceSearch {
         self.worst_case().injection
     }
 
-    /// Returns the longest disruption during which the holder keeps the lock at every start time that
-    /// is tried.
+    /// Returns the longest disruption during which the holder keeps the lock at any start time. It is
+    /// unknown if the search takes too many steps.
     pub fn limit(&self) -> Limit {
         let WorstCase { duration, injection } = self.worst_case();
         let witness = match duration {
@@ -213,14 +216,13 @@ impl ToleranceSearch {
             LimitValue::Impossible | LimitValue::Unknown => injection.run,
             LimitValue::Unbounded => {
                 Injection { start: Start::at_anchor(A, Anchor::Work), ..injection }
-                    .to_setup(self.saturation_duration())
+                    .to_setup(runs::saturation_duration(&injection.run))
             }
         };
         // Keep the longest backoff only if it may change the example run, or that of the shortest
         // disruption that is not tolerated.
         let restored = |run| Setup { backoff: self.backoff, ..run };
-        let longer =
-            duration.finite().map(|limit| injection.to_setup(limit + Duration::from_millis(1)));
+        let longer = duration.finite().map(|limit| injection.to_setup(limit + MILLISECOND));
         let budget = StepBudget::of(10_000);
         let events = |run| Trace::with_budget(&run, &budget).events;
         let is_same = witness.backoff == self.backoff
@@ -232,198 +234,102 @@ impl ToleranceSearch {
     }
 
     fn worst_case(&self) -> WorstCase {
-        let injection =
-            |run, at| Injection { run, disruption: self.disruption, start: Start::At(at) };
-        let impossible = |injection| WorstCase { duration: LimitValue::Impossible, injection };
+        self.find_worst_case(&StepBudget::of(MAX_SEARCH_STEPS)).unwrap_or_else(|OutOfSteps| {
+            let injection = self.injection(self.runs[0], Time::ZERO);
+            WorstCase { duration: LimitValue::Unknown, injection }
+        })
+    }
+
+    fn find_worst_case(&self, budget: &StepBudget) -> Result<WorstCase, OutOfSteps> {
+        let impossible = |injection| Ok(WorstCase { duration: LimitValue::Impossible, injection });
         if let Some(run) = runs::with_shared_lock(&self.runs[0]) {
-            return impossible(injection(run, Time::ZERO));
+            return impossible(self.injection(run, Time::ZERO));
         }
-        let mut longest = self.saturation_duration();
-        let mut worst = injection(self.runs[0], Time::ZERO);
-        let mut value = LimitValue::Unbounded;
-        for run in &self.runs {
-            let result = self.visit_points_of(run, |world, at| {
-                let probe = |duration| self.probe(world, at, duration);
-                longest = self.loss_before_jeopardy(world, at, longest).unwrap_or(longest);
-                let result = probe(longest);
-                if result != ProbeResult::Lost {
-                    return result;
-                }
-                longest = bisect(longest, |duration| probe(duration) == ProbeResult::Kept);
-                worst = injection(*run, at);
-                value = LimitValue::Finite(longest);
-                match probe(longest + Duration::from_millis(1)) {
-                    ProbeResult::Unknown => ProbeResult::Unknown,
-                    ProbeResult::Kept | ProbeResult::Lost => probe(longest),
-                }
-            });
-            let injection = Injection { run: *run, ..worst };
-            match result {
-                ProbeResult::Kept => {}
-                ProbeResult::Lost => {
-                    return match self.run_that_loses_without_fault() {
-                        Some(run) => impossible(Injection { run, ..worst }),
-                        None if self.loses_lock(Duration::from_millis(1)) => {
-                            WorstCase { duration: LimitValue::Finite(Duration::ZERO), injection }
-                        }
-                        // Only the safety margin fails, which is a bound and not a run.
-                        None => WorstCase { duration: LimitValue::Unknown, injection },
-                    };
-                }
-                ProbeResult::Unknown => {
-                    return WorstCase { duration: LimitValue::Unknown, injection };
-                }
-            }
-        }
-        let duration = if self.is_exhaustive { value } else { LimitValue::Unknown };
-        WorstCase { duration, injection: worst }
-    }
 
-    fn run_that_loses_without_fault(&self) -> Option<Setup> {
-        let loses_lock =
-            |run: &Setup| self.visit_points_of(run, |_, _| ProbeResult::Kept) == ProbeResult::Lost;
-        self.runs.iter().copied().find(loses_lock)
-    }
-
-    /// Returns the longest disruption worth trying: a holder that tolerates this duration tolerates
-    /// any duration. The extra minute allows for the service's periodic expiry scans.
-    pub(super) fn saturation_duration(&self) -> Duration {
-        runs::longest_deadline(&self.runs[0]) + Duration::from_secs(60)
-    }
-
-    /// Calls `visit` at every injection point of every run, until the lock is not known to be kept,
-    /// either in a visit or without a fault.
-    pub(super) fn visit_points(
-        &self,
-        mut visit: impl FnMut(&World, Time, &Setup) -> ProbeResult,
-    ) -> ProbeResult {
-        all_kept(
-            self.runs
-                .iter()
-                .map(|run| self.visit_points_of(run, |world, at| visit(world, at, run))),
-        )
-    }
-
-    /// Simulates `run`, and calls `visit` for each start time that [`StartTimes`] chooses.
-    fn visit_points_of(
-        &self,
-        run: &Setup,
-        mut visit: impl FnMut(&World, Time) -> ProbeResult,
-    ) -> ProbeResult {
-        let is_pause = self.disruption == Disruption::Pause;
-        let phases = TenurePhases::of(run);
-        let mut world = World::new(&with_single_job(runs::without_waiter(run)));
-        let mut monitor = LeaseMonitor::new(run, self.disruption.is_outage());
-        let mut start_times = StartTimes::new(run, self.disruption, self.is_exhaustive);
-        let mut starts = Vec::new();
-        let mut phase_end = phases.end_after(Time::ZERO);
-        let mut driver = FastForward::until(phase_end);
-        let mut visits = 0;
-
-        while monitor.kept_lock.is_none()
-            && let Some(at) = world.next_event_time()
-        {
-            if at >= phase_end {
-                phase_end = phases.end_after(at);
-                driver = FastForward::until(phase_end);
-                visits = 0;
-            }
-
-            let is_injection_point = at > world.now()
-                && !phases.middle.contains(&at)
-                && visits < MAX_INJECTION_POINTS
-                && (monitor.has_lock || is_pause)
-                && world.next_events_may_involve(|node| node == Node::Client(A));
-            let step = UpcomingStep { at, is_injection_point, has_lock: monitor.has_lock };
-            start_times.choose(&world, step, &mut starts);
-            let result = all_kept(starts.iter().map(|&start| visit(&world, start)));
-            if result != ProbeResult::Kept {
-                return result;
-            }
-            visits += u64::from(is_injection_point);
-
-            if driver.step(&mut world, &mut monitor).is_break() {
-                break;
-            }
-            // Once a leader's cycle has been skipped, or its visits are used up, the rest is alike.
-            let is_covered = world.now() > at || visits == MAX_INJECTION_POINTS;
-            if phases.is_endless && is_covered && monitor.renewals > 1 {
-                break;
+        let tenures = self.tenures(budget)?;
+        for tenure in &tenures {
+            if let Some(at) = tenure.lost_at {
+                let injection = self.injection(tenure.run, Time::ZERO);
+                let lost = LostRun { injection, duration: Duration::ZERO, deadlines: vec![at] };
+                return impossible(lost.at_worst_phase());
             }
         }
 
-        match monitor.kept_lock {
-            Some(true) => ProbeResult::Kept,
-            None if world.is_cut_short() => ProbeResult::Unknown,
-            // A leader never releases.
-            None if monitor.has_lock => ProbeResult::Kept,
-            Some(false) | None => ProbeResult::Lost,
+        let mut bound = Bound::new(runs::saturation_duration(&self.runs[0]), self.margin);
+        let mut worst = None;
+        for tenure in &tenures {
+            for window in &tenure.windows {
+                if let Some(loss) = self.in_window(window, budget).tighten(&mut bound)? {
+                    worst = Some((tenure, window, loss));
+                }
+            }
         }
-    }
 
-    /// Returns a duration up to `longest` that costs a waiter the lock although a longer one may not,
-    /// so that bisection would miss it. A waiter that aborts by its own clock fails if it takes the
-    /// lock just as its local lease expires. A little later, it confirms its session first.
-    fn loss_before_jeopardy(&self, world: &World, at: Time, longest: Duration) -> Option<Duration> {
-        let setup = world.setup();
-        let is_exposed = matches!(setup.profile().protocol, Protocol::Sessions(_))
-            && setup.abort_policy(A) == AbortPolicy::OnLocalExpiry
-            && setup.clients[B].start < setup.clients[A].start;
-        let is_untroubled = |duration| {
-            let mut monitor = self.monitor();
-            self.observe(world, at, duration, &mut monitor) == ProbeResult::Kept
-                && !monitor.was_in_jeopardy
+        let injection = match worst {
+            Some((tenure, window, loss)) => {
+                self.in_window(window, budget).lost_run(tenure.run, loss)?.at_worst_phase()
+            }
+            None => self.injection(self.runs[0], Time::ZERO),
         };
-        if !is_exposed || is_untroubled(longest) {
-            return None;
-        }
-
-        let shortest_troubled = bisect(longest, is_untroubled) + Duration::from_millis(1);
-        let duration = shortest_troubled.min(longest);
-        if self.probe(world, at, duration) != ProbeResult::Lost {
-            return None;
-        }
-        Some(duration)
+        let is_known = self.is_exhaustive || bound.tolerance == LimitValue::Finite(Duration::ZERO);
+        let duration = if is_known { bound.tolerance } else { LimitValue::Unknown };
+        Ok(WorstCase { duration, injection })
     }
 
-    fn monitor(&self) -> LeaseMonitor {
-        LeaseMonitor::new(&self.runs[0], self.disruption.is_outage())
-    }
-
-    fn probe(&self, world: &World, at: Time, duration: Duration) -> ProbeResult {
-        self.observe(world, at, duration, &mut self.monitor())
-    }
-
-    /// Injects the disruption into a copy of `world`, and reports what follows to `monitor`.
-    fn observe(
-        &self,
-        world: &World,
-        at: Time,
-        duration: Duration,
-        monitor: &mut LeaseMonitor,
-    ) -> ProbeResult {
-        let duration = duration + self.margin;
-        if duration.is_zero() {
-            return ProbeResult::Kept;
+    /// Simulates the runs without a fault, until one loses the lock.
+    fn tenures(&self, budget: &StepBudget) -> Result<Vec<Tenure>, OutOfSteps> {
+        let mut tenures = Vec::new();
+        for run in &self.runs {
+            let tenure = Tenure::of(run, self.disruption, budget)?;
+            if tenure.lost_at.is_some() {
+                return Ok(vec![tenure]);
+            }
+            tenures.push(tenure);
         }
-        let mut world = world.clone();
-        let mut driver = FastForward::until(Time::NEVER);
-        world.inject(at, self.disruption.to_fault(duration), monitor);
-        world.extend_horizon(at + duration);
-        // The first renewal reply after the fault may be stale, so wait for two before concluding
-        // that the holder has recovered.
-        while monitor.kept_lock.is_none() && monitor.renewals < 2 {
-            let step = driver.step(&mut world, monitor);
-            let is_disrupted = world.now() < at + duration;
-            match step {
-                ControlFlow::Continue(()) if is_disrupted => monitor.renewals = 0,
-                ControlFlow::Continue(()) => {}
-                ControlFlow::Break(StopReason::Finished | StopReason::Horizon) if !is_disrupted => {
-                    break;
-                }
-                ControlFlow::Break(_) => return ProbeResult::Unknown,
+
+        // A longer queue leaves a waiter more times to arrive at, so the longest covers the others.
+        let longest_queue = self.runs.iter().map(|run| run.clients.count()).max();
+        for run in &self.runs {
+            if runs::is_queued(run) && Some(run.clients.count()) == longest_queue {
+                tenures.extend(waiters::later_arrivals(run, self.disruption, budget)?);
             }
         }
-        if monitor.kept_lock == Some(false) { ProbeResult::Lost } else { ProbeResult::Kept }
+        Ok(tenures)
+    }
+
+    fn in_window<'a>(&self, window: &'a Window, budget: &'a StepBudget) -> WindowSearch<'a> {
+        WindowSearch { window, disruption: self.disruption, budget }
+    }
+
+    fn injection(&self, run: Setup, start: Time) -> Injection {
+        Injection { run, disruption: self.disruption, start: Start::At(start) }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::service::{Service, ServiceKind};
+
+    #[test]
+    fn search_that_runs_out_of_steps_has_no_result() {
+        let etcd = Service::new(ServiceKind::Etcd, Duration::from_secs(6));
+        let lock = Setup::new(etcd).with_work(Duration::from_secs(20));
+        let search = ToleranceSearch::new(&lock, Disruption::Pause);
+        let tolerance = search.limit().duration;
+        let duration = tolerance.finite().expect("the lock has a lease");
+
+        let budgets = (0..21).map(|exponent| 1 << exponent);
+        let mut results: Vec<_> = budgets
+            .clone()
+            .map(|steps| search.find_worst_case(&StepBudget::of(steps)).map(|worst| worst.duration))
+            .collect();
+        results.dedup();
+        assert_eq!(results, [Err(OutOfSteps), Ok(tolerance)]);
+
+        let mut fates: Vec<_> =
+            budgets.map(|steps| search.fate(duration, &StepBudget::of(steps))).collect();
+        fates.dedup();
+        assert_eq!(fates, [None, Some(LockFate::Kept)]);
     }
 }

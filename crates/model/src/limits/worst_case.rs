@@ -11,6 +11,7 @@ use crate::world::{FastForward, World};
 pub(super) const A: ClientId = ClientId::A;
 pub(super) const B: ClientId = ClientId::B;
 pub(super) const MICROSECOND: Duration = Duration::from_micros(1);
+pub(super) const MILLISECOND: Duration = Duration::from_millis(1);
 
 /// Returns `setup` reduced to its lock configuration: no faults, at least two clients, and default
 /// start times, so that client A acquires the lock first. Every limit is computed from this

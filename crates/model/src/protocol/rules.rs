@@ -19,6 +19,27 @@ pub enum Protocol {
     Connection(ConnectionRules),
 }
 
+impl Protocol {
+    /// Returns the protocol with every periodic check running continuously, so that each deadline takes
+    /// effect as early as it can at any phase of those checks.
+    pub(crate) fn with_continuous_scans(mut self) -> Protocol {
+        let shorten = |period: &mut Duration| *period = Duration::from_micros(1).min(*period);
+        match &mut self {
+            Protocol::Sessions(rules) => {
+                shorten(&mut rules.expiry_bucket);
+                shorten(&mut rules.expiry_scan_interval);
+                shorten(&mut rules.session_loss_timeout.check_interval);
+                if let Some(timeout) = &mut rules.disconnect_timeout {
+                    shorten(&mut timeout.check_interval);
+                }
+            }
+            Protocol::Keys(rules) => shorten(&mut rules.clock_resolution),
+            Protocol::Record(_) | Protocol::Connection(_) => {}
+        }
+        self
+    }
+}
+
 /// The rules of a service that keeps a queue of sessions.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct SessionRules {
@@ -139,6 +160,9 @@ impl SilenceTimeout {
 /// The rules of a service that stores the lock as a key with a TTL.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct KeyRules {
+    /// The unit in which a server reads its clock. A key that is set at the end of one has the
+    /// shortest life.
+    pub clock_resolution: Duration,
     /// The time that a client subtracts from its lease to allow for clock drift.
     pub drift_allowance: Duration,
     /// How long a client waits for a server's reply. The timeout is extended on a slow network.

@@ -64,6 +64,7 @@ impl Redis {
         let issues_tokens = self.issues_tokens;
         ServiceProfile {
             protocol: Protocol::Keys(KeyRules {
+                clock_resolution: Duration::from_millis(1),
                 drift_allowance: Duration::ZERO,
                 request_timeout: Duration::from_millis(500),
                 retries_release: true,

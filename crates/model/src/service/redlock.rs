@@ -40,6 +40,7 @@ impl Redlock {
         let granted_lease = Duration::from_millis(self.lease.as_millis());
         ServiceProfile {
             protocol: Protocol::Keys(KeyRules {
+                clock_resolution: Duration::from_millis(1),
                 drift_allowance: granted_lease / 100 + Duration::from_millis(2),
                 request_timeout: Duration::from_millis(50),
                 // A key that is not deleted eventually expires.

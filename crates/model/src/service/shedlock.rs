@@ -46,6 +46,7 @@ impl ShedLock {
     pub(super) fn profile(&self) -> ServiceProfile {
         ServiceProfile {
             protocol: Protocol::Keys(KeyRules {
+                clock_resolution: Duration::from_millis(1),
                 drift_allowance: Duration::ZERO,
                 request_timeout: Duration::from_millis(500),
                 retries_release: false,

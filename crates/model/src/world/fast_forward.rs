@@ -1,23 +1,19 @@
 //! Skips the time in which a run only repeats itself, such as hours of retries during an outage.
-//!
-//! A *cycle* leads from one state to an equal one, except that some times have advanced by its
-//! period and some sequence numbers have grown. Adding a multiple of those increments predicts a
-//! later state. The prediction fails once an advancing time passes a fixed one, such as a deadline.
-//! Such a comparison never flips back, so it is enough to simulate the last cycle: if that still
-//! behaves like the first, so do all those in between.
-//!
-//! Each part of the state lists its growing times and versions with `counters!`.
 
 use std::ops::ControlFlow;
 
 use super::World;
+use super::cycle::Cycle;
 use super::termination::StopReason;
-use crate::counter::{Counter, Counters as _};
 use crate::event::Observer;
 use crate::time::{Duration, Time};
 
 /// The number of steps below which stepping is cheaper than looking for a cycle or skipping it.
 const MIN_STEPS: u32 = 24;
+
+/// The number of steps below which a cycle that ends unexpectedly is simulated in full. It may be part
+/// of a longer one, such as the retries on each of many connections, which skipping it would hide.
+const MAX_INNER_STEPS: u64 = 1_000;
 
 /// Steps a [`World`], and skips whole cycles while its state repeats.
 ///
@@ -47,6 +43,8 @@ pub struct FastForward {
     /// What a period must be a multiple of. A cycle that does not last may be part of a longer one
     /// that includes the service's scans, so each snapshot gets one more try with their period.
     period_unit: Option<Duration>,
+    /// The shortest period to look for, which exceeds the duration of an inner cycle.
+    min_period: Duration,
     /// The number of steps since the last skip.
     steps: u32,
 }
@@ -54,7 +52,7 @@ pub struct FastForward {
 impl FastForward {
     /// Creates a driver that skips only cycles that lie before `end`.
     pub fn until(end: Time) -> FastForward {
-        FastForward { end, snapshot: None, period_unit: None, steps: 0 }
+        FastForward { end, snapshot: None, period_unit: None, min_period: Duration::ZERO, steps: 0 }
     }
 
     /// Takes one step like [`World::step`], and then skips ahead if that step completed a cycle.
@@ -69,19 +67,22 @@ impl FastForward {
         let now = world.now;
         let snapshot = self.snapshot.as_ref().filter(|earlier| {
             let period = now.since(earlier.now);
-            self.period_unit.is_none_or(|unit| period.round_up(unit) == period)
+            period >= self.min_period
+                && self.period_unit.is_none_or(|unit| period.round_up(unit) == period)
         });
         if let Some(cycle) = snapshot.and_then(|earlier| Cycle::between(earlier, world)) {
             let scan_period = world.profile().scan_period;
-            if let Some(later) = cycle.skip(world, self.end) {
-                *world = later;
-                self.steps = 0;
-                self.snapshot = None;
-                return ControlFlow::Continue(());
-            } else if cycle.period.round_up(scan_period) == cycle.period {
-                self.snapshot = None;
-            } else {
-                self.period_unit = Some(scan_period);
+            match cycle.verified_count(world, self.end, MIN_STEPS) {
+                Some(count) if self.may_be_inner(&cycle, count, world) => {
+                    self.min_period = cycle.period * (count + 1) * 2;
+                }
+                Some(count) => {
+                    *world = cycle.repeat(world, count);
+                    *self = FastForward::until(self.end);
+                    return ControlFlow::Continue(());
+                }
+                None if cycle.period.round_up(scan_period) == cycle.period => self.snapshot = None,
+                None => self.period_unit = Some(scan_period),
             }
         }
 
@@ -91,112 +92,10 @@ impl FastForward {
         }
         ControlFlow::Continue(())
     }
-}
 
-struct Cycle {
-    steps: u32,
-    period: Duration,
-    /// How much each of the world's counters grows in one cycle.
-    increments: Vec<u64>,
-    /// The first known time at which something other than the cycle happens.
-    end: Time,
-}
-
-impl Cycle {
-    /// Returns the cycle that leads from `earlier` to `later`, if they differ in nothing else.
-    fn between(earlier: &World, later: &World) -> Option<Cycle> {
-        let period = later.now.since(earlier.now);
-        let event_times = || {
-            let events = earlier.event_queue.iter().zip(later.event_queue.iter());
-            events.map(|((before, _), (after, _))| (before, after))
-        };
-        // This runs after every step, so it rejects most states without copying them.
-        let may_repeat = !period.is_zero()
-            && earlier.event_queue.iter().len() == later.event_queue.iter().len()
-            && earlier.event_queue.next_time()? + period == later.event_queue.next_time()?
-            && event_times().all(|(before, after)| after == before || after == before + period)
-            && earlier.random == later.random;
-        if !may_repeat {
-            return None;
-        }
-        let increments = increments(earlier, later)?;
-        let times = event_times().chain([(earlier.horizon(), later.horizon())]);
-        let fixed = times.filter(|(before, after)| before == after).map(|(at, _)| at);
-        // Polling is skipped only within a window, so the last cycle would not reveal it.
-        let pollers =
-            later.setup().client_ids().filter(|id| later.clients[id.index()].is_polling());
-        let polling =
-            pollers.map(|id| later.earliest_polling_skip(id)).filter(|at| *at > earlier.now);
-        let end = fixed.chain(polling).min()?;
-        Some(Cycle { steps: later.steps.checked_sub(earlier.steps)?, period, increments, end })
+    /// Returns whether `cycle` repeats only `count` times although much more time remains.
+    fn may_be_inner(&self, cycle: &Cycle, count: u64, world: &World) -> bool {
+        count * u64::from(cycle.steps) < MAX_INNER_STEPS
+            && cycle.max_count(world, self.end).is_some_and(|most| most / 16 > count)
     }
-
-    /// Returns the state before a late repetition of the cycle, or `None` if few steps can be saved.
-    fn skip(&self, world: &World, end: Time) -> Option<World> {
-        let remaining = self.end.min(end).since(world.now).as_micros().checked_sub(1)?;
-        let most = (remaining / self.period.as_micros()).checked_sub(1)?;
-        // Not every deadline has a timer, so the cycle can end sooner than the queue shows.
-        std::iter::successors(Some(most), |count| Some(count / 2))
-            .take_while(|count| count.saturating_mul(self.steps.into()) >= MIN_STEPS.into())
-            .find_map(|count| self.verified_repeat(world, count))
-    }
-
-    /// Returns the predicted state of `world` after `count` more cycles, or `None` if simulating
-    /// one more cycle from there does not match the prediction.
-    fn verified_repeat(&self, world: &World, count: u64) -> Option<World> {
-        let predicted = self.repeat(world, count);
-
-        let mut next = predicted.clone();
-        for _ in 0..self.steps {
-            if next.step(&mut ()).is_break() {
-                return None;
-            }
-        }
-        next.steps = world.steps;
-
-        if next != self.repeat(world, count + 1) {
-            return None;
-        }
-        Some(predicted)
-    }
-
-    /// Predicts the state of `world` after `count` more cycles, which do not count as steps.
-    fn repeat(&self, world: &World, count: u64) -> World {
-        let mut world = world.clone();
-        let mut increments = self.increments.iter();
-        world.visit_counters(&mut |(Counter::Time(value) | Counter::Sequence(value))| {
-            let growth = increments.next().map_or(0, |increment| increment.saturating_mul(count));
-            *value = value.saturating_add(growth);
-        });
-        world.event_queue.sort();
-        world
-    }
-}
-
-/// Returns how much each counter has grown. Returns `None` if anything else has changed, or if a time
-/// has neither stayed the same nor kept pace with the clock.
-fn increments(earlier: &World, later: &World) -> Option<Vec<u64>> {
-    let period = later.now.since(earlier.now).as_micros();
-    let mut earlier = World { steps: later.steps, ..earlier.clone() };
-    let mut later = later.clone();
-
-    let mut values = Vec::new();
-    earlier.visit_counters(&mut |(Counter::Time(value) | Counter::Sequence(value))| {
-        values.push(std::mem::take(value));
-    });
-
-    let mut values = values.into_iter();
-    let mut increments = Vec::new();
-    later.visit_counters(&mut |counter| {
-        let mut growth = |value: &mut u64| std::mem::take(value).checked_sub(values.next()?);
-        increments.push(match counter {
-            Counter::Time(at) => growth(at).filter(|elapsed| [0, period].contains(elapsed)),
-            Counter::Sequence(number) => growth(number),
-        });
-    });
-
-    if earlier != later {
-        return None;
-    }
-    increments.into_iter().collect()
 }

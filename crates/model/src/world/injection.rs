@@ -95,6 +95,11 @@ impl World {
         Some(at)
     }
 
+    /// Iterates over the pending events, earliest first.
+    pub(crate) fn pending_events(&self) -> impl ExactSizeIterator<Item = (Time, &ScheduledEvent)> {
+        self.event_queue.iter()
+    }
+
     /// Returns whether any event at the next instant may involve a node that matches `predicate`.
     /// This is conservative: a fault may affect any node, and with zero latency any event may
     /// trigger any other.

@@ -7,7 +7,9 @@ use std::ops::ControlFlow::{Break, Continue};
 use locksim_model::engine::{FastForward, StopReason, World};
 use locksim_model::limits::{LimitValue, outage_tolerance, pause_tolerance};
 use locksim_model::{Event, OutageMode, Setup, Time};
-use locksim_test_support::{any_setups, long_setups, resolve_query, sample, seconds, sweep};
+use locksim_test_support::{
+    any_setups, long_setups, millis, resolve_query, sample, seconds, sweep,
+};
 use proptest::prop_oneof;
 
 fn fingerprint(world: &World) -> u64 {
@@ -92,9 +94,20 @@ fn pause_tolerance_is_not_capped_by_number_of_job_periods() {
 }
 
 #[test]
-fn tolerance_is_unknown_if_renewals_never_repeat_and_exceed_step_limit() {
+fn tolerance_is_known_if_renewals_drift_against_the_scans() {
     let lock = resolve_query("service=zookeeper&lease=10&interval=0.100001&work=48h");
-    assert_eq!(pause_tolerance(lock.setup()).duration, LimitValue::Unknown);
+    assert_eq!(pause_tolerance(lock.setup()).duration, LimitValue::Finite(millis(8_899)));
+}
+
+#[test]
+fn cycle_of_connections_that_each_have_a_cycle_of_retries_is_skipped() {
+    let lock = resolve_query("service=zookeeper&lease=48h&workload=leader&deadline=48h");
+    let tolerance = outage_tolerance(lock.setup(), OutageMode::Hang).duration;
+    assert!(tolerance.covers(seconds(47 * 3_600)) && tolerance.is_within(seconds(48 * 3_600)));
+
+    let query = "service=zookeeper&lease=40&workload=leader&work=1h&deadline=1h&worst-backoff=on\
+                 &scenario=custom&faults=crash:B:0,outage:service:1:3000";
+    assert!(compare_with_stepping(*resolve_query(query).setup(), query) > 0);
 }
 
 #[test]

@@ -98,8 +98,11 @@ fn disruption_is_tolerated_up_to_its_limit_and_not_beyond_the_margin() {
             let Some(limit) = limit.finite() else { continue };
             let margin = match lock.profile().protocol {
                 Protocol::Sessions(rules) if disruption != Disruption::Pause => {
-                    rules.on_leader_loss.max_reconnect_backoff()
-                        + lock.client_rules.sessions().reconnect_delay
+                    let backoff = rules.on_leader_loss.max_reconnect_backoff()
+                        + lock.client_rules.sessions().reconnect_delay;
+                    let awaits_error =
+                        !backoff.is_zero() && disruption == Disruption::Outage(OutageMode::Refuse);
+                    if awaits_error { backoff + lock.latency * 2 } else { backoff }
                 }
                 _ => Duration::ZERO,
             };

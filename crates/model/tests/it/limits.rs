@@ -351,10 +351,11 @@ fn outage_tolerance_of_patroni_ends_at_its_last_attempt() {
 fn outage_tolerance_counts_the_wait_in_the_queue_exactly_once() {
     let tolerance =
         |query: &str| Limits::of(resolve_query(query).setup()).worst_outage().limit.duration;
-    // A waiter has at least 39.5 s of its 60 s lease left when it acquires the lock.
+    // A waiter has at least 39.5 s of its 60 s lease left when it acquires the lock. The reply to its
+    // last retry can arrive just as that ends.
     for work in 1..60 {
         let expected =
-            if work < 40 { LimitValue::Unbounded } else { LimitValue::Finite(millis(39_500)) };
+            if work < 40 { LimitValue::Unbounded } else { LimitValue::Finite(seconds(39)) };
         assert_eq!(tolerance(&format!("library=etcd&work={work}")), expected, "{work}");
     }
     // A waiter's last renewal can be refused, even if holders do not renew.
@@ -379,7 +380,7 @@ fn pause_tolerance_holds_if_the_work_ends_just_before_the_library_reports_a_loss
 fn outage_tolerance_is_unknown_if_recovery_depends_on_chance() {
     for query in [
         "service=consul&renew=work&jitter=3319.345",
-        "service=zookeeper&workload=leader&lease=2.75&deadline=2.85&tick=0.177&max-session=0.827",
+        "service=zookeeper&work=0.2&lease=2.75&tick=0.177&max-session=0.827",
     ] {
         let limit = Limits::of(resolve_query(query).setup()).outage(OutageMode::Refuse);
         assert_eq!(limit.duration, LimitValue::Unknown, "{query}");
@@ -407,16 +408,34 @@ fn each_limit_is_demonstrated_by_its_example_run() {
             "{query}"
         );
 
-        let witness = limits.pause.witness;
-        if let (LimitValue::Finite(duration), Some(fault)) =
-            (limits.pause.duration, witness.faults.iter().next())
-        {
-            assert!(!loses_lock(&Trace::of(&witness)), "{query}");
-            let longer = witness.with_faults([fault.with_amount(duration + millis(1))]);
-            let has_jitter = !lock.setup().jitter.is_zero();
-            assert!(has_jitter || loses_lock(&Trace::of(&longer)), "{query}");
+        // A safety margin is a bound that no run has to reach.
+        let has_jitter = !lock.setup().jitter.is_zero();
+        assert_shows_tolerance(limits.pause, has_jitter, &query);
+        for OutageLimit { limit, .. } in limits.outages {
+            let reconnects = lock.setup().service.kind() == ServiceKind::ZooKeeper;
+            assert_shows_tolerance(limit, has_jitter || reconnects, &query);
         }
     }
+}
+
+/// Fails unless the example run keeps the lock, and loses it if its fault lasts up to 1 ms longer.
+fn assert_shows_tolerance(limit: Limit, has_margin: bool, query: &str) {
+    let witness = limit.witness;
+    let (LimitValue::Finite(duration), Some(fault)) = (limit.duration, witness.faults.first())
+    else {
+        return;
+    };
+    let is_lost = |extra| {
+        let run = witness.with_faults([fault.with_amount(duration + Duration::from_micros(extra))]);
+        let mut events = Trace::of(&run).events;
+        if fault.target.client().is_none() {
+            let is_release = |it: &Event| it.client() == Some(A) && it.kind == EventKind::Releasing;
+            events.truncate(events.iter().position(is_release).unwrap_or(usize::MAX));
+        }
+        loses_lock_in(&run, &events)
+    };
+    assert!(!is_lost(0), "{fault:?}: {query}");
+    assert!(has_margin || (1..=1_000).rev().any(is_lost), "{fault:?}: {query}");
 }
 
 #[test]

@@ -100,6 +100,12 @@ const REGRESSIONS: &[&str] = &[
     "service=consul&renew=on&latency=1892.685&work=40",
     // A holder that has waited in the queue, and whose library gives up only after the lease.
     "service=zookeeper&lease=60&work=49.267",
+    // A holder whose last renewal as a waiter is sent just before it acquires the lock.
+    "service=zookeeper&lease=2.466&deadline=2.283&latency=98&worst-backoff=on",
+    // Jitter that makes the library give up just before the work ends.
+    "service=consul&renew=work&work=3.105&latency=130&jitter=274",
+    // A reconnection that fails just before the outage ends, on a slow network.
+    "service=zookeeper&renew=work&work=138.44251&latency=728.381&tick=7.561",
     // A key that is set at the end of a millisecond.
     "library=node-redlock&work=1.890298",
     "service=redlock&workload=cron&lease=1.75&renew=work&hold=2",

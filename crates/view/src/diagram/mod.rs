@@ -31,7 +31,7 @@ pub(crate) use metrics::wrap;
 pub use paint::{SUBPIXEL_SCALE, paint, svg_file};
 pub use palette::{ColorRole, Rgb, Theme};
 pub use pending::PendingScene;
-pub use poster::{animation_frames, poster, titled_diagram};
+pub use poster::{animation_frames, poster, titled_diagram, titled_diagram_with};
 pub use question::Question;
 pub use scene::{HandleDrag, Markers, Placement, Scene, SceneOptions, SceneSpec, Verdicts};
 pub use shape::{Align, Font, Shape, Stroke, Style, Text};

@@ -3,7 +3,7 @@
 use super::geometry::{Point, Rect};
 
 use locksim_analysis::failure_map::FailureMap;
-use locksim_model::Time;
+use locksim_model::{Setup, Time};
 use locksim_params::ResolvedQuery;
 
 use super::clock::reading_ms;
@@ -30,10 +30,19 @@ const FRAME_MS: u16 = 80;
 ///
 /// `scene` must be the scene of `query`. Computing the map can take seconds if the run is long.
 pub fn titled_diagram(scene: &Scene, query: &ResolvedQuery) -> Diagram {
+    titled_diagram_with(scene, query, FailureMap::of)
+}
+
+/// Returns the [`titled_diagram`], and lets `compute_map` compute the failure map if one is shown.
+pub fn titled_diagram_with(
+    scene: &Scene,
+    query: &ResolvedQuery,
+    compute_map: impl FnOnce(&Setup) -> FailureMap,
+) -> Diagram {
     let diagram = scene.marked_or_quiz_diagram(query.view.quiz, WIDTH);
     let mut column = TextColumn::with_summary(scene);
     if query.shows_map() && query.view.quiz.is_none() {
-        let map = FailureMap::of(scene.run.setup());
+        let map = compute_map(scene.run.setup());
         let image = MapImage::new(&map, &scene.run);
         column.append(&image.shapes, image.height - 6.0);
         column.write_wrapped(&headline(&map), 15, true, ColorRole::Foreground);

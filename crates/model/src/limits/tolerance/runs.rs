@@ -1,22 +1,18 @@
 //! Builds the fault-free runs into which a pause or outage is injected. The holder is always client
 //! A.
 
-use crate::event::{Event, EventKind};
 use crate::fault::Fault;
+use crate::limits::margin::Margins;
 use crate::limits::worst_case::{
-    A, B, MICROSECOND, align_to_tick, events, with_max_latency, with_shared_connection,
-    with_single_job,
+    A, B, MICROSECOND, with_max_latency, with_shared_connection, with_single_job,
 };
 use crate::protocol::{Protocol, ReleaseMode};
 use crate::random::Backoff;
 use crate::setup::{AbortPolicy, ClientSetup, RenewalPolicy, Setup};
 use crate::time::{Duration, Time};
 
-/// The number of events after which a holder's renewals only repeat themselves.
-const FIRST_EVENTS: usize = 1_000;
-
-/// Returns the runs into which a disruption is injected. They vary the holder's behavior,
-/// its position in the wait queue, and its timing relative to the service's expiry scans.
+/// Returns the runs into which a disruption is injected. They vary the holder's behavior and its
+/// position in the wait queue.
 pub fn holder_runs(lock: &Setup, is_outage: bool) -> Vec<Setup> {
     let run = base_run(lock, is_outage);
     // Steps that coincide without latency can come in a worse order than with the shortest one.
@@ -29,14 +25,17 @@ pub fn holder_runs(lock: &Setup, is_outage: bool) -> Vec<Setup> {
     let may_wait = has_queue && is_outage;
     let mut runs = Vec::new();
     for tenure in tenures {
-        for position in queue_positions(tenure, has_queue) {
-            add_worst_offsets(&mut runs, position, is_outage);
-        }
-        if may_wait && let Some(after_wait) = with_queue_wait_as_work(&tenure) {
-            add_worst_offsets(&mut runs, after_wait, is_outage);
+        runs.extend(queue_positions(tenure, has_queue));
+        if may_wait {
+            runs.extend(with_queue_wait_as_work(&tenure));
         }
     }
     runs.dedup();
+    if is_outage && !lock.jitter.is_zero() {
+        let margin = Margins::of(lock).outage;
+        let longer: Vec<_> = runs.iter().filter_map(|run| with_longer_work(run, margin)).collect();
+        runs.extend(longer);
+    }
     runs
 }
 
@@ -70,20 +69,6 @@ fn base_run(lock: &Setup, is_outage: bool) -> Setup {
         run.backoff = Backoff::Longest;
     }
     run
-}
-
-/// Adds the [`worst_offsets`] of `run` to `runs`, for each party that can end A's lease.
-fn add_worst_offsets(runs: &mut Vec<Setup>, run: Setup, is_outage: bool) {
-    runs.extend(worst_offsets(run, is_outage));
-    if matches!(run.profile().protocol, Protocol::Keys(_)) {
-        runs.extend(with_shortest_keys(run));
-    }
-
-    // Before an outage begins, it is still the service that ends a lease.
-    let may_expire = !all_renew_until_release(&run) || run.can_expire_without_fault();
-    if is_outage && may_expire {
-        runs.extend(worst_offsets(run, false));
-    }
 }
 
 /// Returns the run in which A behaves like the other clients, unless it already does.
@@ -146,9 +131,27 @@ fn with_queue_wait_as_work(run: &Setup) -> Option<Setup> {
     }))
 }
 
+/// Returns a run with `margin` more work. Jitter can make the library give up that much sooner than it
+/// does with a constant latency, and so before the work has ended.
+fn with_longer_work(run: &Setup, margin: Duration) -> Option<Setup> {
+    let longer = run.map_clients(|_, client| ClientSetup { work: client.work + margin, ..client });
+    let end_matters =
+        !run.workload.kind().is_leader() && run.clients[A].work < longest_deadline(run);
+    if !end_matters || longer.can_expire_without_fault() {
+        return None;
+    }
+    Some(longer)
+}
+
+/// Returns the longest disruption worth trying: a holder that tolerates this duration tolerates any
+/// duration. The extra minute allows for the service's periodic expiry scans.
+pub fn saturation_duration(run: &Setup) -> Duration {
+    longest_deadline(run) + Duration::from_secs(60)
+}
+
 /// Returns a bound on the time after a renewal at which the service or the library gives up the lock.
 /// A library may do so well after the lease has expired.
-pub fn longest_deadline(run: &Setup) -> Duration {
+fn longest_deadline(run: &Setup) -> Duration {
     let profile = run.profile();
     let silence = match profile.protocol {
         Protocol::Sessions(rules) => rules.session_loss_timeout.extra,
@@ -157,8 +160,8 @@ pub fn longest_deadline(run: &Setup) -> Duration {
     silence + profile.lease().unwrap_or_default() * 2 + run.deadline.unwrap_or_default()
 }
 
-/// Returns one run in which A acquires the lock first, and runs in which A waits behind one or more
-/// other clients.
+/// Returns one run in which A acquires the lock first, and runs in which A waits behind one client
+/// and behind all others.
 fn queue_positions(run: Setup, has_queue: bool) -> Vec<Setup> {
     // A waiter always renews its session, so waiting adds nothing only for a holder that renews
     // for a whole lease anyway. It also shifts a lease check relative to the renewals.
@@ -169,101 +172,43 @@ fn queue_positions(run: Setup, has_queue: bool) -> Vec<Setup> {
 
     let mut positions = vec![run.with_clients_up_to(B)];
     if matters {
-        for last in run.client_ids().skip(1) {
+        for last in [B, run.clients.last_id()] {
             let behind = run
                 .with_clients_up_to(last)
                 .map_clients(|_, client| ClientSetup { start: Time::ZERO, ..client })
                 .with_start(A, Time::ZERO + MICROSECOND);
             positions.push(behind);
         }
+        positions.dedup();
     }
     positions
 }
 
-/// Returns two copies of `run` with shifted start times. In one, A's first lease expires at the last
-/// moment that an expiry scan of the service covers. In the other, A's last lease does.
-fn worst_offsets(run: Setup, is_outage: bool) -> [Setup; 2] {
-    let profile = run.profile();
-    let Some(lease) = profile.lease() else { return [run; 2] };
-
-    let first = run.clients[A].start + lease;
-    let last = if run.has_renewals() && !profile.scan_period.is_zero() {
-        last_renewal(&run).map_or(first, |renewal| renewal.valid_until)
-    } else {
-        first
-    };
-
-    // During an outage, it is the client library that detects the expiry, and it times the lease
-    // from when the reply arrived.
-    let transit = run.latency * if is_outage { 2 } else { 1 };
-    // ZooKeeper leaves a lease that expires exactly at a scan to the next one, but etcd does not.
-    let is_scan_inclusive = !is_outage
-        && matches!(profile.protocol, Protocol::Sessions(rules) if !rules.expiry_scan_interval.is_zero());
-    let lead = if is_scan_inclusive { Duration::ZERO } else { MICROSECOND };
-    [first, last].map(|expiry| align_to_tick(run, expiry.since(Time::ZERO) + transit + lead))
+/// Returns `run` without the steps that cannot affect when A's lease expires: later
+/// jobs, and the polling of a client B that starts after the holder.
+pub fn simplified(run: &Setup) -> Setup {
+    let faults = if is_queued(run) { None } else { run.faults.with(Fault::crash(B)) };
+    with_single_job(run.with_faults(faults.unwrap_or(run.faults)))
 }
 
-/// Returns copies of `run` in which A's first or last key is set at the very end of a millisecond. A
-/// server counts whole milliseconds, so such a key has the shortest life.
-fn with_shortest_keys(run: Setup) -> impl Iterator<Item = Setup> {
-    let requested = run.clients[A].start + run.latency;
-    let renewed = if run.has_renewals() { last_renewal(&run) } else { None };
-    let set_times = [Some(requested), renewed.map(|renewal| renewal.confirmed_at - run.latency)];
-    set_times.into_iter().flatten().map(move |at| {
-        let elapsed = at.since(Time::ZERO) + MICROSECOND;
-        run.with_start_delay(elapsed.round_up(Duration::from_millis(1)).saturating_sub(elapsed))
-    })
+/// Returns whether A waits behind another client before it acquires the lock.
+pub fn is_queued(run: &Setup) -> bool {
+    run.clients[B].start <= run.clients[A].start
 }
 
-/// Returns A's last renewal.
-fn last_renewal(run: &Setup) -> Option<Renewal> {
-    // A leader has no last renewal, and faults are injected only into its first steps.
-    let max_events = if run.workload.kind().is_leader() { FIRST_EVENTS } else { usize::MAX };
-    renewals(run, max_events).last()
+/// Returns whether A is a leader that renews its lock forever.
+pub fn is_endless(run: &Setup) -> bool {
+    run.workload.kind().is_leader() && run.clients[A].renewal == RenewalPolicy::Always
 }
 
-/// Returns the starts of the outages whose first error reaches A exactly one retry window before
-/// the reply to one of its first renewals. If that reply is an error too, the library gives up
-/// without waiting for its retry. That takes a round trip as long as the window.
-pub fn retry_window_starts(run: &Setup) -> Vec<Time> {
-    let window = match run.profile().protocol {
-        Protocol::Sessions(rules) => rules.error_retry_window,
-        Protocol::Keys(_) | Protocol::Record(_) | Protocol::Connection(_) => None,
-    };
-    match window {
-        Some(window) if window <= run.latency * 2 => renewals(run, FIRST_EVENTS)
-            .map(|renewal| renewal.confirmed_at - (run.latency + window))
-            .collect(),
-        _ => Vec::new(),
+/// Returns `run` with a first write that no probe reaches, if A [is endless](is_endless). Writes do not
+/// affect its lock, and without them its renewals form an exact cycle.
+pub fn with_endless_work(run: &Setup) -> Setup {
+    if !is_endless(run) {
+        return *run;
     }
-}
-
-struct Renewal {
-    confirmed_at: Time,
-    valid_until: Time,
-}
-
-/// Returns A's renewals among the first `max_events` events.
-fn renewals(run: &Setup, max_events: usize) -> impl Iterator<Item = Renewal> {
-    // Stop at A's first retry: A has lost its lock by then, and a leader may keep retrying for
-    // hours.
-    let retries = |event: &Event| event.client() == Some(A) && event.kind == EventKind::Retrying;
-    events(&with_single_job(without_waiter(run)))
-        .take(max_events)
-        .take_while(move |event| !retries(event))
-        .filter_map(|event| match event.kind {
-            EventKind::Renewed { until } if event.client() == Some(A) => {
-                Some(Renewal { confirmed_at: event.at, valid_until: until })
-            }
-            _ => None,
-        })
-}
-
-/// Removes client B if it starts after the holder, because its constant polling cannot affect when
-/// A's lease expires.
-pub fn without_waiter(run: &Setup) -> Setup {
-    let is_waiter = run.clients[A].start < run.clients[B].start;
-    if is_waiter { run.with_faults([Fault::crash(B)]) } else { *run }
+    let interval = run.renewal_interval().finite().unwrap_or_default();
+    run.with_work((saturation_duration(run) + interval) * 4)
 }
 
 /// Returns a run in which another client acquires or releases the holder's lock even though the

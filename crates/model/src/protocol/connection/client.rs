@@ -54,7 +54,13 @@ pub struct ConnectionLock {
     deadline: RenewalDeadline,
 }
 
-counters!(ConnectionLock { send_at, pending_check_started_at, last_verified_at, deadline });
+counters!(ConnectionLock {
+    state_entered_at,
+    send_at,
+    pending_check_started_at,
+    last_verified_at,
+    deadline
+});
 
 impl ConnectionLock {
     /// Creates a client that has not requested the lock yet.

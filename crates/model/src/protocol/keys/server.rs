@@ -99,6 +99,7 @@ impl Replica {
 pub struct KeyService {
     servers: Vec<Server>,
     ttl: Duration,
+    clock_resolution: Duration,
     max_latency: Duration,
     min_hold: Duration,
     /// The clients' clocks. Empty unless they determine when the lock expires.
@@ -146,6 +147,7 @@ impl KeyService {
         KeyService {
             servers: vec![Server::default(); usize::from(servers)],
             ttl: options.lease,
+            clock_resolution: rules.clock_resolution,
             max_latency: options.max_latency,
             subscribers: if client_rules.subscribes_to_release { Some(Vec::new()) } else { None },
             min_hold: if rules.enforces_min_hold { min_hold } else { Duration::ZERO },

@@ -287,11 +287,7 @@ impl SessionLock {
         sent_at: Time,
         context: &mut Context,
     ) -> Option<LockEvent> {
-        let is_in_jeopardy = matches!(self.state, SessionState::Queued | SessionState::Confirming)
-            && self.last_acked_sent_at + self.options.lease <= context.now;
-        if is_in_jeopardy {
-            context.observer.on_waiter_in_jeopardy(self.id);
-        }
+        let is_in_jeopardy = self.last_acked_sent_at + self.options.lease <= context.now;
         match (reply, self.state) {
             (Reply::Granted(_) | Reply::Queued(_) | Reply::Lost, SessionState::Holding)
                 if self.has_orphaned_node =>

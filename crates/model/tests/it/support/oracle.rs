@@ -47,13 +47,14 @@ fn up_to(longest: Duration, random: &mut ChaCha8Rng) -> Duration {
 }
 
 /// Returns a run of two clients that begins at a random time. Client A acquires the lock first,
-/// unless it `queues` behind client B.
+/// unless it `queues` behind client B, either immediately or at any time during B's work.
 fn fault_free_run(lock: &Setup, queues: bool, random: &mut ChaCha8Rng) -> Setup {
     let first = Time::ZERO + up_to(lock.profile().scan_period.max(seconds(1)), random);
     let second = first + lock.jitter * 2 + millis(1);
     let pair = Setup { seed: random.random(), ..*lock }.with_faults([]).with_clients_up_to(B);
     if queues {
-        return pair.with_start(B, first).with_start(A, second);
+        let delay = if random.random() { lock.clients[B].work } else { Duration::ZERO };
+        return pair.with_start(B, first).with_start(A, second + up_to(delay, random));
     }
     // A waiter does not affect the holder, and its polling would take most of the steps.
     pair.with_start(A, first).with_start(B, second).with_faults([Fault::crash(B)])

@@ -109,10 +109,10 @@ impl KeyService {
             .unwrap_or(now)
     }
 
-    /// Returns when a key expires if it is set when the clock shows `reading`. TTLs have
-    /// millisecond resolution.
+    /// Returns when a key expires if it is set when the clock shows `reading`. It lasts until
+    /// the clock has passed its TTL.
     pub(super) fn expiry(&self, reading: Time) -> Time {
-        Time::ZERO + Duration::from_millis(reading.as_micros() / 1_000 + self.ttl.as_millis() + 1)
+        (reading + Duration::from_micros(1)).round_up(self.clock_resolution) + self.ttl
     }
 
     /// Deletes the key if it has expired by `reading`, which is from the clock of `claimant` if there
