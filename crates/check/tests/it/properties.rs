@@ -10,7 +10,7 @@ use locksim_check::text::Report;
 use locksim_check::text::form::{FormField, format_setting_for_prose};
 use locksim_model::OutcomeClass;
 use locksim_model::limits::{
-    LimitValue, Limits, acquire_timeout, failover_time, min_hold_ends_before_next_run,
+    Limit, LimitValue, Limits, acquire_timeout, failover_time, min_hold_ends_before_next_run,
     skew_tolerance, steps_down_in_time,
 };
 use locksim_model::search::{Bounds, FaultKinds, SearchAnswer};
@@ -43,6 +43,7 @@ const REGRESSIONS: &[&str] = &[
     "library=node-redlock&workload=cron&lease=5&renew=on&every=60&hold=90&work=4&pause=0",
     "service=kubernetes&workload=update&lease=20&renew=off&shutdown=release&work=200&wait=8",
     "service=zookeeper&lease=10&interval=8&work=30&pause=20&wait=2",
+    "library=curator&lease=2&work=4&pause=12&outage=20&protects=work",
     "service=zookeeper&lease=10&interval=8&work=30&pause=0.5&wait=2",
     "service=consul&storage=fencing&lease=15&renew=off&work=13&outage=7",
     "service=shedlock&workload=update&lease=5&renew=on&work=40&outage=7&wait=200&protects=effect",
@@ -390,11 +391,14 @@ fn removing_requirement_never_adds_error() {
 fn check_and_limits_give_same_numbers() {
     assert_all(ASSESSMENTS.iter().map(|it| (it, &it.current)), |_, current| {
         let limits = Limits::of(effective_settings(&current.query.run()).setup());
-        let outage = std::cmp::min_by_key(
-            limits.outage(OutageMode::Hang),
-            limits.outage(OutageMode::Refuse),
-            |it| it.duration,
-        );
+        // A form that is known to miss the requirement decides it, even if the other is unknown.
+        let forms = [OutageMode::Hang, OutageMode::Refuse].map(|mode| limits.outage(mode));
+        let required = current.query.required_value(RequirementKey::Outage).unwrap_or_default();
+        let misses =
+            |it: &&Limit| it.duration != LimitValue::Unknown && !it.duration.covers(required);
+        let missed = forms.iter().filter(misses).min_by_key(|it| it.duration);
+        let outage =
+            *missed.or(forms.iter().min_by_key(|it| it.duration)).expect("there are forms");
         [
             (Requirement::Pause, limits.pause),
             (Requirement::Outage, outage),

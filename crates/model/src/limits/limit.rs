@@ -10,7 +10,8 @@ use crate::time::Duration;
 pub struct Limit {
     /// The duration, or the reason that there is none.
     pub duration: LimitValue,
-    /// An example run that reaches the limit. If the limit has no duration, this run shows why.
+    /// An example run that reaches the limit. If the limit has no duration or a tolerance is zero, this
+    /// run shows why.
     pub witness: Setup,
 }
 
@@ -22,8 +23,8 @@ pub enum LimitValue {
     /// No duration works, not even zero, for example because the work outlasts a lease that is
     /// never renewed.
     Impossible,
-    /// The limit was not computed, because a run would take too many steps, or because the worst
-    /// case depends on a timing that is not varied.
+    /// The limit was not computed, because its search would take too many steps, or because
+    /// jitter or random backoffs decide the worst case and no safety margin is left for them.
     Unknown,
     /// The limit is this duration.
     Finite(Duration),

@@ -18,6 +18,8 @@ pub(super) struct Margins {
     pub outage: Duration,
     /// The further safety margin for an outage in which requests are refused.
     pub refusal: Duration,
+    /// The safety margin that is added to the work during an outage.
+    pub work: Duration,
     /// The safety margin that is added to the measured failover time.
     pub failover: Duration,
     /// How long a partitioned leader may keep working after its lease expires, regardless of its
@@ -113,13 +115,15 @@ fn connection_margins(lock: &Setup) -> Margins {
 /// - The round trip before the fault may have been unusually fast, so the lease began sooner.
 /// - A client that stops renewing when it writes may do so just before a renewal is due.
 /// - In an outage, a lease that began sooner may expire just before the last retry.
+/// - The library may give up that much sooner too, and so before the work has ended.
 fn renewal_margins(lock: &Setup) -> Margins {
     if lock.jitter.is_zero() {
         return Margins::default();
     }
     let stops_at_write = lock.clients[A].renewal == RenewalPolicy::UntilWrite;
     let pause = lock.jitter * 2 + margin_if(stops_at_write, lock.max_latency() * 2);
-    Margins { pause, outage: pause + lock.renewal_timeout(), ..Margins::default() }
+    let outage = pause + lock.renewal_timeout();
+    Margins { pause, outage, work: outage, ..Margins::default() }
 }
 
 fn margin_if(applies: bool, margin: Duration) -> Duration {

@@ -104,10 +104,16 @@ impl Limits {
         }
     }
 
-    /// Returns the outage mode with the lowest tolerance, or the first such mode in a tie.
+    /// Returns the outage mode with the lowest tolerance, or the first such mode in a tie. An unknown
+    /// tolerance counts as the lowest, unless another mode has none at all.
     pub fn worst_outage(&self) -> OutageLimit {
         let limit = Limit { duration: LimitValue::Unknown, ..self.pause };
-        let worst = self.outages.iter().copied().min_by_key(|outage| outage.limit.duration);
+        let worst = self.outages.iter().copied().min_by_key(|outage| {
+            let tolerance = outage.limit.duration;
+            let is_none =
+                matches!(tolerance, LimitValue::Impossible | LimitValue::Finite(Duration::ZERO));
+            (!is_none, tolerance)
+        });
         worst.unwrap_or(OutageLimit { mode: OutageMode::Hang, limit })
     }
 

@@ -63,8 +63,12 @@ fn longest_overlap(lock: &Setup, enough: Duration) -> Result<WorstOverlap, OutOf
         // To a leader, a partition looks like an outage in which requests hang.
         let tenure = Tenure::of(&run, Disruption::Outage(OutageMode::Hang), budget)?;
         worst.is_lost_without_fault |= tenure.lost_at.is_some();
-        for window in &tenure.windows {
-            let start = *window.starts.end();
+        // Both times of a handover either move with the start of the partition or do not, so its
+        // extremes are at the ends of a window.
+        let ends = tenure.windows.iter().flat_map(|window| {
+            [*window.starts.end(), *window.starts.start()].map(|start| (window, start))
+        });
+        for (window, start) in ends {
             let continuous = Handover::of(window.world(Duration::ZERO), start, budget)?;
             for delay in continuous.worst_delays(&run) {
                 let run = run.with_start_delay(delay);
@@ -97,8 +101,12 @@ impl Handover {
         let mut events = Vec::<Event>::new();
         world.inject(start, PARTITION, &mut events);
 
-        let is_timed_by_waiters = world.setup().profile().is_timed_by_waiters();
-        let end = start + runs::saturation_duration(world.setup());
+        let run = world.setup();
+        let is_timed_by_waiters = run.profile().is_timed_by_waiters();
+        // A lock without a lease lasts until its keepalive times out, and its next check can be later.
+        let next_check = run.renewal_interval().finite().unwrap_or_default();
+        let keepalive = run.profile().keepalive().finite().unwrap_or_default();
+        let end = start + runs::saturation_duration(run) + next_check + keepalive;
         let mut driver = FastForward::until(end);
         let mut handover = Handover::default();
         while world.now() < end {

@@ -7,20 +7,20 @@ pub(super) mod probe;
 pub(super) mod runs;
 pub(super) mod scans;
 mod shortest;
+mod space;
 pub(super) mod tenure;
 mod waiters;
 
 pub(super) use monitor::LockFate;
 use probe::OutOfSteps;
-use scans::LostRun;
-use shortest::{Bound, WindowSearch};
-use tenure::{Tenure, Window};
+use shortest::Bound;
+use space::FaultSpace;
 
 use super::limit::{Limit, LimitValue};
 use super::margin::Margins;
 use super::worst_case::{A, MILLISECOND, baseline, reconnects_at_random, recovers_at_random};
 use crate::budget::StepBudget;
-use crate::fault::{Anchor, Fault, OutageMode, Start};
+use crate::fault::{Anchor, Fault, FaultList, OutageMode, Start};
 use crate::protocol::{CleanupPolicy, Protocol, ReleaseMode};
 use crate::random::Backoff;
 use crate::setup::Setup;
@@ -92,7 +92,8 @@ impl Disruption {
 /// A pause or outage to inject into a run. Its start time is fixed, but its duration is not.
 #[derive(Clone, Copy, Debug)]
 pub struct Injection {
-    /// The fault-free run, whose holder is client A.
+    /// The run without the disruption, whose holder is client A. Its only fault, if any, is the
+    /// shutdown of the previous leader.
     pub run: Setup,
     /// The fault that the holder has to tolerate.
     pub disruption: Disruption,
@@ -102,10 +103,14 @@ pub struct Injection {
 
 impl Injection {
     /// Returns the run in which the disruption lasts for `duration`. If `duration` is zero, returns
-    /// the fault-free run.
+    /// the run without it.
     pub fn to_setup(&self, duration: Duration) -> Setup {
         let fault = self.disruption.to_fault(duration).with_start(self.start);
-        if duration.is_zero() { self.run } else { self.run.with_faults([fault]) }
+        if duration.is_zero() {
+            return self.run;
+        }
+        let faults = FaultList::of([fault].into_iter().chain(self.run.faults.iter().copied()));
+        self.run.with_faults(faults.unwrap_or([fault].into()))
     }
 }
 
@@ -120,16 +125,23 @@ struct WorstCase {
 /// The search knows no service. It divides the holder's tenure into windows, from one of its steps to
 /// the next. Within a window, the outcome can change only where the order of the holder's events
 /// changes, or where a deadline is crossed. So the search bisects wherever two runs differ in either,
-/// down to 1 µs: over the start times, over the durations, and over the repetitions of a cycle. It
-/// treats a server's periodic scans as continuous, which is their worst phase for every deadline.
+/// down to 1 µs: over the start times, over the durations, over the repetitions of a cycle, and over the
+/// arrival of a holder that has waited. It treats a server's periodic scans as continuous, which is
+/// their worst phase for every deadline.
 ///
-/// It tries every duration at the end of a window, and every start time with the duration that it
-/// reports. So it could miss only a loss that needs both an earlier start and a shorter duration.
-/// Jitter and random backoffs are not searched, but covered by a safety margin.
+/// This is not a proof, for these reasons:
+///
+/// - It takes the runs between two that behave alike to do so too, and does not count retries.
+/// - It tries shorter durations only at the end of each window, so it could miss a loss that needs
+///   both an earlier start and a shorter duration than the limit.
+/// - It varies when the holder has joined the queue only for faults that begin during the handover.
+/// - Jitter and random backoffs are not searched, but covered by a safety margin.
 #[derive(Debug)]
 pub struct ToleranceSearch {
     /// The fault-free runs into which the disruption is injected. Never empty.
     runs: Vec<Setup>,
+    /// The runs in which the holder has waited for long. Only their handovers are searched.
+    waiting_runs: Vec<Setup>,
     /// The safety margin that is added to the duration of every disruption; see [`Margins`].
     margin: Duration,
     disruption: Disruption,
@@ -155,6 +167,7 @@ impl ToleranceSearch {
         };
         ToleranceSearch {
             runs: runs::holder_runs(lock, disruption.is_outage()),
+            waiting_runs: runs::waiting_runs(lock, disruption.is_outage()),
             margin,
             disruption,
             backoff: lock.backoff,
@@ -168,8 +181,8 @@ impl ToleranceSearch {
         self.fate(duration, &StepBudget::of(MAX_SEARCH_STEPS)) == Some(LockFate::Kept)
     }
 
-    /// Returns whether a disruption of this duration is known to cost the holder its lock, which is
-    /// possible even if the [`limit`](Self::limit) is unknown.
+    /// Returns whether a disruption of exactly this duration is known to cost the holder its lock, which
+    /// is possible even if the [`limit`](Self::limit) is unknown.
     pub fn loses_lock(&self, duration: Duration) -> bool {
         self.has_loss(duration, &StepBudget::of(MAX_SEARCH_STEPS)) == Ok(true)
     }
@@ -188,18 +201,8 @@ impl ToleranceSearch {
         if runs::with_shared_lock(&self.runs[0]).is_some() {
             return Ok(true);
         }
-        let tenures = self.tenures(budget)?;
-        if tenures.iter().any(|tenure| tenure.lost_at.is_some()) {
-            return Ok(true);
-        }
-        if !duration.is_zero() {
-            for window in tenures.iter().flat_map(|tenure| &tenure.windows) {
-                if self.in_window(window, budget).has_loss(duration)? {
-                    return Ok(true);
-                }
-            }
-        }
-        Ok(false)
+        let space = FaultSpace::of(&self.runs, &self.waiting_runs, self.disruption, budget)?;
+        Ok(space.lost_without_fault().is_some() || space.has_loss(duration)?)
     }
 
     /// Returns the run and start time for which the disruption is hardest to tolerate.
@@ -212,6 +215,8 @@ impl ToleranceSearch {
     pub fn limit(&self) -> Limit {
         let WorstCase { duration, injection } = self.worst_case();
         let witness = match duration {
+            // A run without a fault would not show why the holder tolerates none.
+            LimitValue::Finite(Duration::ZERO) => injection.to_setup(MILLISECOND),
             LimitValue::Finite(duration) => injection.to_setup(duration),
             LimitValue::Impossible | LimitValue::Unknown => injection.run,
             LimitValue::Unbounded => {
@@ -246,59 +251,22 @@ impl ToleranceSearch {
             return impossible(self.injection(run, Time::ZERO));
         }
 
-        let tenures = self.tenures(budget)?;
-        for tenure in &tenures {
-            if let Some(at) = tenure.lost_at {
-                let injection = self.injection(tenure.run, Time::ZERO);
-                let lost = LostRun { injection, duration: Duration::ZERO, deadlines: vec![at] };
-                return impossible(lost.at_worst_phase());
-            }
+        let space = FaultSpace::of(&self.runs, &self.waiting_runs, self.disruption, budget)?;
+        if let Some(lost) = space.lost_without_fault() {
+            return impossible(lost.at_worst_phase());
         }
 
         let mut bound = Bound::new(runs::saturation_duration(&self.runs[0]), self.margin);
-        let mut worst = None;
-        for tenure in &tenures {
-            for window in &tenure.windows {
-                if let Some(loss) = self.in_window(window, budget).tighten(&mut bound)? {
-                    worst = Some((tenure, window, loss));
-                }
-            }
-        }
-
-        let injection = match worst {
-            Some((tenure, window, loss)) => {
-                self.in_window(window, budget).lost_run(tenure.run, loss)?.at_worst_phase()
-            }
+        let shortest = space.shortest_loss(&mut bound)?;
+        // If the shortest disruption costs the lock, chance cannot make the tolerance any lower.
+        let is_known = self.is_exhaustive
+            || shortest.as_ref().is_some_and(|lost| lost.duration <= MILLISECOND);
+        let injection = match shortest {
+            Some(lost) => lost.at_worst_phase(),
             None => self.injection(self.runs[0], Time::ZERO),
         };
-        let is_known = self.is_exhaustive || bound.tolerance == LimitValue::Finite(Duration::ZERO);
         let duration = if is_known { bound.tolerance } else { LimitValue::Unknown };
         Ok(WorstCase { duration, injection })
-    }
-
-    /// Simulates the runs without a fault, until one loses the lock.
-    fn tenures(&self, budget: &StepBudget) -> Result<Vec<Tenure>, OutOfSteps> {
-        let mut tenures = Vec::new();
-        for run in &self.runs {
-            let tenure = Tenure::of(run, self.disruption, budget)?;
-            if tenure.lost_at.is_some() {
-                return Ok(vec![tenure]);
-            }
-            tenures.push(tenure);
-        }
-
-        // A longer queue leaves a waiter more times to arrive at, so the longest covers the others.
-        let longest_queue = self.runs.iter().map(|run| run.clients.count()).max();
-        for run in &self.runs {
-            if runs::is_queued(run) && Some(run.clients.count()) == longest_queue {
-                tenures.extend(waiters::later_arrivals(run, self.disruption, budget)?);
-            }
-        }
-        Ok(tenures)
-    }
-
-    fn in_window<'a>(&self, window: &'a Window, budget: &'a StepBudget) -> WindowSearch<'a> {
-        WindowSearch { window, disruption: self.disruption, budget }
     }
 
     fn injection(&self, run: Setup, start: Time) -> Injection {

@@ -4,7 +4,8 @@
 use locksim_model::engine::World;
 use locksim_model::event::{AbortReason, Attempt, LockEndReason, SkipReason};
 use locksim_model::limits::{
-    DataLoss, Limit, LimitValue, Limits, OutageLimit, failover_time, max_work, pause_tolerance,
+    DataLoss, Limit, LimitValue, Limits, OutageLimit, failover_time, leader_overlap, max_work,
+    pause_tolerance,
 };
 use locksim_model::search::Bounds;
 use locksim_model::{
@@ -426,7 +427,10 @@ fn assert_shows_tolerance(limit: Limit, has_margin: bool, query: &str) {
         return;
     };
     let is_lost = |extra| {
-        let run = witness.with_faults([fault.with_amount(duration + Duration::from_micros(extra))]);
+        let longer = fault.with_amount(duration + Duration::from_micros(extra));
+        let faults =
+            witness.faults.filter_map(|index, old| Some(if index == 0 { longer } else { old }));
+        let run = witness.with_faults(faults);
         let mut events = Trace::of(&run).events;
         if fault.target.client().is_none() {
             let is_release = |it: &Event| it.client() == Some(A) && it.kind == EventKind::Releasing;
@@ -434,7 +438,7 @@ fn assert_shows_tolerance(limit: Limit, has_margin: bool, query: &str) {
         }
         loses_lock_in(&run, &events)
     };
-    assert!(!is_lost(0), "{fault:?}: {query}");
+    assert!(duration.is_zero() || !is_lost(0), "{fault:?}: {query}");
     assert!(has_margin || (1..=1_000).rev().any(is_lost), "{fault:?}: {query}");
 }
 
@@ -672,4 +676,42 @@ fn holder_that_the_shortest_outage_stops_tolerates_none() {
     let lock = resolve_query("library=curator&work=300");
     let limit = Limits::of(lock.setup()).outage(OutageMode::Refuse);
     assert_eq!(limit.duration, LimitValue::Finite(Duration::ZERO));
+}
+
+#[test]
+fn ordinary_queues_do_not_use_up_the_search() {
+    for query in [
+        "service=zookeeper&lease=40&work=35&clients=5&jitter=5&hold=3",
+        "service=zookeeper&lease=10m&max-session=10m&work=9m&clients=5",
+        "service=chubby&lease=12&work=100&check=on&clients=5&interval=0.5",
+    ] {
+        let limits = Limits::of(resolve_query(query).setup());
+        let worst = limits.worst_outage().limit.duration.min(limits.pause.duration);
+        assert!(worst.covers(seconds(1)), "{query}: {worst}");
+    }
+}
+
+#[test]
+fn overlap_of_leaders_holds_if_their_checks_are_minutes_apart() {
+    for (interval, keepalive) in [(60, 65), (120, 70), (120, 120), (600, 30)] {
+        let query = format!(
+            "service=postgres&workload=leader&scenario=custom&interval={interval}&keepalive={keepalive}"
+        );
+        let limit = leader_overlap(resolve_query(&query).setup()).duration.finite().expect(&query);
+        let overlaps = (1..interval).step_by(7).map(|start| {
+            let run = resolve_query(&format!("{query}&faults=partition:A-service:{start}"));
+            Outcome::of(run.setup()).work_overlap
+        });
+        let longest = overlaps.max().expect("the interval has a start time");
+        assert!(longest <= limit && limit < longest + seconds(2), "{query}: {limit}, {longest}");
+    }
+}
+
+#[test]
+fn holder_that_tolerates_no_outage_of_one_form_tolerates_none_even_if_another_is_unknown() {
+    let limits = Limits::of(resolve_query("library=curator&lease=2&work=4").setup());
+    assert_eq!(limits.outage(OutageMode::Hang).duration, LimitValue::Unknown);
+    let OutageLimit { mode, limit } = limits.worst_outage();
+    assert_eq!((mode, limit.duration), (OutageMode::Refuse, LimitValue::Finite(Duration::ZERO)));
+    assert!(loses_lock(&Trace::of(&limit.witness)));
 }

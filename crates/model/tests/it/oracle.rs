@@ -106,6 +106,9 @@ const REGRESSIONS: &[&str] = &[
     "service=consul&renew=work&work=3.105&latency=130&jitter=274",
     // A reconnection that fails just before the outage ends, on a slow network.
     "service=zookeeper&renew=work&work=138.44251&latency=728.381&tick=7.561",
+    // A handover, whose renewal shifts the retries, to a holder that would renew anyway.
+    "service=etcd&lease=10&abort=on&work=30&latency=700",
+    "service=consul&workload=leader&lease=10&abort=on&latency=200",
     // A key that is set at the end of a millisecond.
     "library=node-redlock&work=1.890298",
     "service=redlock&workload=cron&lease=1.75&renew=work&hold=2",

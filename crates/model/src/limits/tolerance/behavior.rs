@@ -105,7 +105,10 @@ impl Behavior {
     /// Records a step if it involves the holder.
     pub fn add_step(&mut self, at: Time, event: &ScheduledEvent) {
         if let Some(kind) = StepKind::of(event) {
-            add_once(&mut self.occurrences_at(at).steps, kind);
+            // What is left of the retries when the fault ends varies with each of them.
+            if !self.during_fault.steps.contains(&kind) {
+                add_once(&mut self.occurrences_at(at).steps, kind);
+            }
             self.steps.push(Step { at, kind });
         }
     }
@@ -114,6 +117,13 @@ impl Behavior {
     pub fn matches(&self, other: &Behavior) -> bool {
         self.during_fault.matches(&other.during_fault)
             && self.after_fault.matches(&other.after_fault)
+    }
+
+    /// Returns whether a run whose fault is `distance` later ends at the same time or that much later,
+    /// as it does if it recovers with the same retry.
+    pub fn ends_in_step(&self, later: &Behavior, distance: Duration) -> bool {
+        let ends = self.steps.last().zip(later.steps.last());
+        ends.is_none_or(|(own, other)| other.at == own.at || other.at == own.at + distance)
     }
 
     /// Estimates by how much this run's fault must be shifted or extended to change the order of the

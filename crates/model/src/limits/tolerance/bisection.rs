@@ -1,7 +1,8 @@
 //! Divides a range of start times or durations into the parts in which the holder behaves alike.
 //!
 //! Every time in a run either moves with the fault or stays where it is, so the order of two of them
-//! changes at most once in such a range. If two probes match, so do those between them.
+//! changes at most once in such a range. If two probes match, those between them are therefore taken to
+//! match as well.
 
 use super::monitor::LockFate;
 use super::probe::{OutOfSteps, Probe};
@@ -15,6 +16,16 @@ pub struct Region {
     pub fate: LockFate,
 }
 
+/// Whether two probes differ if they recover with different retries, and are otherwise alike.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Retries {
+    /// They match. A long fault has thousands of retries, but if the deadline stays where it is, a later
+    /// one is never better than an earlier one.
+    Ignored,
+    /// They differ, which is needed if the deadline moves with the fault.
+    Compared,
+}
+
 struct Sample {
     offset: Duration,
     probe: Probe,
@@ -22,10 +33,35 @@ struct Sample {
     depth: u32,
 }
 
+impl Sample {
+    /// Returns whether no probe between the two can add anything: both lose the lock, or both keep it
+    /// in the same way.
+    fn matches(&self, later: &Sample, retries: Retries) -> bool {
+        let own = &self.probe.behavior;
+        let other = &later.probe.behavior;
+        match (self.probe.fate, later.probe.fate) {
+            (LockFate::Lost, LockFate::Lost) => true,
+            (LockFate::Kept, LockFate::Kept) => {
+                let distance = later.offset.saturating_sub(self.offset);
+                own.matches(other)
+                    && (retries == Retries::Ignored || own.ends_in_step(other, distance))
+            }
+            (LockFate::Kept, LockFate::Lost) | (LockFate::Lost, LockFate::Kept) => false,
+        }
+    }
+}
+
+/// Returns both ends of each of `regions` in which the lock is lost, latest first.
+pub fn lost_edges(regions: &[Region]) -> Vec<Duration> {
+    let lost = regions.iter().rev().filter(|region| region.fate == LockFate::Lost);
+    lost.flat_map(|region| [region.last, region.first]).collect()
+}
+
 /// Returns the regions of the multiples of `step` from zero to `length`, in order.
 pub fn regions(
     length: Duration,
     step: Duration,
+    retries: Retries,
     probe_at: impl Fn(Duration) -> Result<Probe, OutOfSteps>,
 ) -> Result<Vec<Region>, OutOfSteps> {
     let sample = |offset, depth| Ok(Sample { offset, probe: probe_at(offset)?, depth });
@@ -44,7 +80,7 @@ pub fn regions(
     let mut regions = Vec::new();
     let mut current = region(&left);
     while let Some(right) = pending.pop() {
-        if left.probe.matches(&right.probe) {
+        if left.matches(&right, retries) {
             current.last = right.offset;
             left = right;
         } else if right.offset <= left.offset + step {

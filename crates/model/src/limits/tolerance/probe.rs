@@ -102,11 +102,4 @@ impl Probe {
         let fate = observer.monitor.fate.unwrap_or(LockFate::Kept);
         Ok(Probe { fate, behavior: observer.behavior })
     }
-
-    /// Returns whether no probe between the two can add anything: both lose the lock, or both keep it
-    /// in the same way.
-    pub fn matches(&self, other: &Probe) -> bool {
-        self.fate == other.fate
-            && (self.fate == LockFate::Lost || self.behavior.matches(&other.behavior))
-    }
 }

@@ -1,42 +1,65 @@
 //! Builds the fault-free runs into which a pause or outage is injected. The holder is always client
 //! A.
 
-use crate::fault::Fault;
+use crate::fault::{Extent, Fault, FaultKind, Start, Target};
 use crate::limits::margin::Margins;
 use crate::limits::worst_case::{
     A, B, MICROSECOND, with_max_latency, with_shared_connection, with_single_job,
 };
+use crate::node::ClientId;
 use crate::protocol::{Protocol, ReleaseMode};
 use crate::random::Backoff;
 use crate::setup::{AbortPolicy, ClientSetup, RenewalPolicy, Setup};
 use crate::time::{Duration, Time};
 
-/// Returns the runs into which a disruption is injected. They vary the holder's behavior and its
-/// position in the wait queue.
-pub fn holder_runs(lock: &Setup, is_outage: bool) -> Vec<Setup> {
+/// Returns the runs in which A acquires the lock first, for each way in which a holder can behave.
+fn first_holders(lock: &Setup, is_outage: bool) -> Vec<Setup> {
     let run = base_run(lock, is_outage);
     // Steps that coincide without latency can come in a worse order than with the shortest one.
     let instant = lock.max_latency().is_zero().then_some(Setup { latency: Duration::ZERO, ..run });
     let latencies = [Some(run), instant].into_iter().flatten();
     let behaviors = latencies.flat_map(|run| [Some(run), with_a_behaving_like_b(&run)]).flatten();
-    let tenures = behaviors.flat_map(|run| [with_min_hold_as_work(&run), Some(run)]).flatten();
+    behaviors.flat_map(|run| [with_min_hold_as_work(&run), Some(run)]).flatten().collect()
+}
 
+/// Returns the runs into which a disruption is injected. They vary the holder's behavior and its
+/// position in the wait queue.
+pub fn holder_runs(lock: &Setup, is_outage: bool) -> Vec<Setup> {
     let has_queue = matches!(lock.profile().protocol, Protocol::Sessions(_));
-    let may_wait = has_queue && is_outage;
     let mut runs = Vec::new();
-    for tenure in tenures {
+    for tenure in first_holders(lock, is_outage) {
         runs.extend(queue_positions(tenure, has_queue));
-        if may_wait {
+        if has_queue && is_outage {
             runs.extend(with_queue_wait_as_work(&tenure));
         }
     }
     runs.dedup();
-    if is_outage && !lock.jitter.is_zero() {
-        let margin = Margins::of(lock).outage;
-        let longer: Vec<_> = runs.iter().filter_map(|run| with_longer_work(run, margin)).collect();
-        runs.extend(longer);
+
+    // The stated work comes first, so that an example has it if that is as bad.
+    let longer: Vec<Setup> =
+        runs.iter().filter_map(|run| with_work_margin(run, lock, is_outage)).collect();
+    [runs, longer].concat()
+}
+
+/// Returns the runs in which the holder first waits for more than a renewal interval, or else for as
+/// long as the other clients can make it. There are none unless it can wait in a queue.
+pub fn waiting_runs(lock: &Setup, is_outage: bool) -> Vec<Setup> {
+    let workload = lock.workload.kind();
+    if !matches!(lock.profile().protocol, Protocol::Sessions(_)) || workload.is_scheduled() {
+        return Vec::new();
     }
-    runs
+
+    let interval = lock.renewal_interval();
+    let with_long_wait = |run: &Setup| {
+        if workload.is_leader() {
+            let at = Time::ZERO + interval * 2 + run.latency * 4;
+            let shutdown = Fault::new(FaultKind::Shutdown, Target::Client(B), Extent::Forever);
+            return behind(run, B).with_faults([shutdown.with_start(Start::At(at))]);
+        }
+        let queued = behind(run, last_of_longest_queue(run));
+        with_work_margin(&queued, lock, is_outage).unwrap_or(queued)
+    };
+    first_holders(lock, is_outage).iter().map(with_long_wait).collect()
 }
 
 /// Returns the run of which all [`holder_runs`] are variations.
@@ -131,16 +154,17 @@ fn with_queue_wait_as_work(run: &Setup) -> Option<Setup> {
     }))
 }
 
-/// Returns a run with `margin` more work. Jitter can make the library give up that much sooner than it
-/// does with a constant latency, and so before the work has ended.
-fn with_longer_work(run: &Setup, margin: Duration) -> Option<Setup> {
-    let longer = run.map_clients(|_, client| ClientSetup { work: client.work + margin, ..client });
+/// Returns `run` with the [safety margin](Margins::work) of `lock` added to its work, or `None` if the
+/// end of the work cannot save the holder from an outage.
+fn with_work_margin(run: &Setup, lock: &Setup, is_outage: bool) -> Option<Setup> {
+    let margin = Margins::of(lock).work;
     let end_matters =
         !run.workload.kind().is_leader() && run.clients[A].work < longest_deadline(run);
-    if !end_matters || longer.can_expire_without_fault() {
+    if !is_outage || margin.is_zero() || !end_matters {
         return None;
     }
-    Some(longer)
+    let longer = run.map_clients(|_, client| ClientSetup { work: client.work + margin, ..client });
+    if longer.can_expire_without_fault() { None } else { Some(longer) }
 }
 
 /// Returns the longest disruption worth trying: a holder that tolerates this duration tolerates any
@@ -161,9 +185,9 @@ fn longest_deadline(run: &Setup) -> Duration {
 }
 
 /// Returns one run in which A acquires the lock first, and runs in which A waits behind one client
-/// and behind all others.
+/// and in the longest queue.
 fn queue_positions(run: Setup, has_queue: bool) -> Vec<Setup> {
-    // A waiter always renews its session, so waiting adds nothing only for a holder that renews
+    // A waiter always renews its session, so waiting changes only the handover if the holder renews
     // for a whole lease anyway. It also shifts a lease check relative to the renewals.
     let workload = run.workload.kind();
     let renews_anyway = all_renew_until_release(&run) && run.clients[B].work >= run.granted_lease();
@@ -172,27 +196,37 @@ fn queue_positions(run: Setup, has_queue: bool) -> Vec<Setup> {
 
     let mut positions = vec![run.with_clients_up_to(B)];
     if matters {
-        for last in [B, run.clients.last_id()] {
-            let behind = run
-                .with_clients_up_to(last)
-                .map_clients(|_, client| ClientSetup { start: Time::ZERO, ..client })
-                .with_start(A, Time::ZERO + MICROSECOND);
-            positions.push(behind);
+        for last in [B, last_of_longest_queue(&run)] {
+            positions.push(behind(&run, last));
         }
         positions.dedup();
     }
     positions
 }
 
-/// Returns `run` without the steps that cannot affect when A's lease expires: later
-/// jobs, and the polling of a client B that starts after the holder.
+/// Returns the last client that A has to wait behind, so that it can acquire the lock at any point of
+/// its cycle of renewals, or at as many as possible.
+fn last_of_longest_queue(run: &Setup) -> ClientId {
+    let is_one_enough = run.clients[B].work > run.renewal_interval() * 2;
+    if is_one_enough { B } else { run.clients.last_id() }
+}
+
+/// Returns the run in which A joins the queue just after the other clients up to `last`.
+fn behind(run: &Setup, last: ClientId) -> Setup {
+    run.with_clients_up_to(last)
+        .map_clients(|_, client| ClientSetup { start: Time::ZERO, ..client })
+        .with_start(A, Time::ZERO + MICROSECOND)
+}
+
+/// Returns `run` without the steps that cannot affect when A's lease expires: later jobs, and the
+/// polling of a client B that starts after the holder.
 pub fn simplified(run: &Setup) -> Setup {
     let faults = if is_queued(run) { None } else { run.faults.with(Fault::crash(B)) };
     with_single_job(run.with_faults(faults.unwrap_or(run.faults)))
 }
 
 /// Returns whether A waits behind another client before it acquires the lock.
-pub fn is_queued(run: &Setup) -> bool {
+fn is_queued(run: &Setup) -> bool {
     run.clients[B].start <= run.clients[A].start
 }
 

@@ -69,11 +69,14 @@ impl LostRun {
 
     fn delayed(&self, delay: Duration) -> Injection {
         let Injection { run, disruption, start } = self.injection;
-        let start = match start {
+        let postponed = |start| match start {
             Start::At(at) => Start::At(at + delay),
             Start::After { .. } => start,
         };
-        Injection { run: run.with_start_delay(delay), disruption, start }
+        let faults =
+            run.faults.filter_map(|_, fault| Some(fault.with_start(postponed(fault.start))));
+        let start = postponed(start);
+        Injection { run: run.with_start_delay(delay).with_faults(faults), disruption, start }
     }
 
     /// Returns whether the run loses the lock with the real scans, if it is postponed by `delay`.

@@ -1,6 +1,6 @@
 //! Finds the shortest fault that costs the holder its lock, at any start time.
 
-use super::bisection::{Region, regions};
+use super::bisection::{Region, Retries, lost_edges, regions};
 use super::monitor::LockFate;
 use super::probe::{OutOfSteps, Probe};
 use super::scans::LostRun;
@@ -13,8 +13,35 @@ use crate::limits::worst_case::{MICROSECOND, MILLISECOND};
 use crate::setup::Setup;
 use crate::time::{Duration, Time};
 
+/// Lowers `bound` until no fault within it costs the lock in any window. Returns the last run that
+/// did.
+pub fn shortest_loss(
+    searches: &[WindowSearch],
+    bound: &mut Bound,
+) -> Result<Option<LostRun>, OutOfSteps> {
+    let mut shortest = None;
+    // The bound with which the start times of each window were last tried.
+    let mut tried: Vec<Option<Duration>> = vec![None; searches.len()];
+    while let Some(index) = next_to_search(&tried, bound) {
+        let search = &searches[index];
+        let needs_search = tried[index].is_none() || search.has_loss(bound.longest)?;
+        if needs_search && let Some(loss) = search.tighten(bound)? {
+            shortest = Some((search, loss));
+        }
+        tried[index] = Some(bound.longest);
+    }
+    shortest.map(|(search, loss)| search.lost_run(loss)).transpose()
+}
+
+/// Returns the first window that has not been searched, or else one that was with a longer fault.
+fn next_to_search(tried: &[Option<Duration>], bound: &Bound) -> Option<usize> {
+    let outdated = || tried.iter().position(|longest| *longest != Some(bound.longest));
+    tried.iter().position(Option::is_none).or_else(outdated)
+}
+
 /// The faults that start in one [`Window`].
 pub struct WindowSearch<'a> {
+    pub run: &'a Setup,
     pub window: &'a Window,
     pub disruption: Disruption,
     pub budget: &'a StepBudget,
@@ -31,7 +58,7 @@ struct Position {
 
 /// A fault that costs the holder its lock.
 #[derive(Clone, Copy)]
-pub struct Loss {
+struct Loss {
     position: Position,
     duration: Duration,
 }
@@ -60,7 +87,7 @@ impl WindowSearch<'_> {
         }
         let probe = |shift| self.probe(Position { shift, offset: self.length() }, duration);
         let mut shifts = Vec::new();
-        for region in regions(last_shift, self.window.period(), probe)? {
+        for region in regions(last_shift, self.window.period(), Retries::Ignored, probe)? {
             shifts.push(region.first);
             if region.fate == LockFate::Lost {
                 shifts.push(region.last);
@@ -81,13 +108,12 @@ impl WindowSearch<'_> {
             return Ok(Vec::new());
         }
         let probe = |offset| self.probe(Position { shift, offset }, duration);
-        let regions = regions(self.length(), MICROSECOND, probe)?;
-        let lost = regions.iter().rev().filter(|region| region.fate == LockFate::Lost);
-        let offsets = lost.flat_map(|region| [region.last, region.first]);
-        Ok(offsets.map(|offset| Position { shift, offset }).collect())
+        let regions = regions(self.length(), MICROSECOND, Retries::Ignored, probe)?;
+        Ok(lost_edges(&regions).into_iter().map(|offset| Position { shift, offset }).collect())
     }
 
-    /// Returns the shortest fault at `position` that costs the lock, up to `longest`.
+    /// Returns the shortest fault at `position` that costs the lock, or `None` if none up to
+    /// `longest` does.
     fn shortest_at(
         &self,
         position: Position,
@@ -97,13 +123,14 @@ impl WindowSearch<'_> {
             return Ok(None);
         }
         let probe = |offset| self.probe(position, MICROSECOND + offset);
-        let regions = regions(longest.saturating_sub(MICROSECOND), MICROSECOND, probe)?;
+        let regions =
+            regions(longest.saturating_sub(MICROSECOND), MICROSECOND, Retries::Ignored, probe)?;
         let lost = regions.iter().find(|region| region.fate == LockFate::Lost);
         Ok(lost.map(|Region { first, .. }| Loss { position, duration: MICROSECOND + *first }))
     }
 
     /// Returns the run that shows `loss`, in whole milliseconds if such a duration costs the lock too.
-    pub fn lost_run(&self, run: Setup, loss: Loss) -> Result<LostRun, OutOfSteps> {
+    fn lost_run(&self, loss: Loss) -> Result<LostRun, OutOfSteps> {
         let mut duration = loss.duration.round_up(MILLISECOND);
         let mut probe = self.probe(loss.position, duration)?;
         if probe.fate == LockFate::Kept {
@@ -112,12 +139,15 @@ impl WindowSearch<'_> {
         }
 
         let start = Start::At(self.start(loss.position));
-        let injection = Injection { run, disruption: self.disruption, start };
+        let injection = Injection { run: *self.run, disruption: self.disruption, start };
         Ok(LostRun { injection, duration, deadlines: probe.behavior.deadlines().collect() })
     }
 
     /// Returns whether a fault of exactly `duration` costs the lock at some start time.
     pub fn has_loss(&self, duration: Duration) -> Result<bool, OutOfSteps> {
+        if duration.is_zero() {
+            return Ok(false);
+        }
         for shift in self.distinct_shifts(duration)? {
             if !self.losing_starts(shift, duration)?.is_empty() {
                 return Ok(true);
@@ -130,7 +160,7 @@ impl WindowSearch<'_> {
     ///
     /// It tries every duration at the end of the window, because a longer fault is not always worse,
     /// and every start time with the longest duration.
-    pub fn tighten(&self, bound: &mut Bound) -> Result<Option<Loss>, OutOfSteps> {
+    fn tighten(&self, bound: &mut Bound) -> Result<Option<Loss>, OutOfSteps> {
         let mut shortest = None;
         let mut tighten_at = |position, bound: &mut Bound| {
             if let Some(loss) = self.shortest_at(position, bound.longest)? {
@@ -161,7 +191,7 @@ impl WindowSearch<'_> {
 /// The longest fault that is not known to cost the lock.
 pub struct Bound {
     /// Its duration, with the safety margin.
-    longest: Duration,
+    pub longest: Duration,
     margin: Duration,
     /// The tolerance that the losses so far leave.
     pub tolerance: LimitValue,

@@ -24,8 +24,8 @@ const MAX_CYCLE_STATES: usize = 64;
 pub struct Window {
     /// The start times in the first repetition.
     pub starts: RangeInclusive<Time>,
-    /// How many renewals the holder has seen confirmed, or `None` until it knows that it has the lock.
-    pub renewals: Option<u32>,
+    /// Whether the holder knows at those times that it has the lock.
+    pub has_lock: bool,
     /// The state before the first of them.
     world: World,
     repetitions: Option<Rc<Repetitions>>,
@@ -74,6 +74,11 @@ pub struct Tenure {
 }
 
 impl Tenure {
+    /// Returns the world with which the tenure of `run` is simulated.
+    pub fn initial_world(run: &Setup) -> World {
+        scans::continuous_world(&runs::simplified(&runs::with_endless_work(run)))
+    }
+
     /// Simulates `run` until its holder has released or lost the lock, or is a leader that only
     /// repeats itself.
     pub fn of(
@@ -81,7 +86,7 @@ impl Tenure {
         disruption: Disruption,
         budget: &StepBudget,
     ) -> Result<Tenure, OutOfSteps> {
-        let mut world = scans::continuous_world(&runs::simplified(&runs::with_endless_work(run)));
+        let mut world = Tenure::initial_world(run);
         let mut monitor = LeaseMonitor::new(run, disruption.is_outage());
         let mut windows: Vec<Window> = Vec::new();
 
@@ -99,11 +104,11 @@ impl Tenure {
             }
 
             let before = world.clone();
-            let renewals = if monitor.has_lock { Some(monitor.renewals) } else { None };
+            let has_lock = monitor.has_lock;
             step_past_holder(&mut world, &mut monitor, budget)?;
             if world.now() > before.now() {
                 let starts = before.now() + MICROSECOND..=world.now();
-                windows.push(Window { starts, renewals, world: before, repetitions: None });
+                windows.push(Window { starts, has_lock, world: before, repetitions: None });
             }
         }
 
@@ -115,7 +120,7 @@ impl Tenure {
             Some(LockFate::Lost) | None => Some(world.now()),
         };
         if disruption.is_outage() {
-            windows.retain(|window| window.renewals.is_some());
+            windows.retain(|window| window.has_lock);
         }
         Ok(Tenure { run: *run, windows, lost_at })
     }

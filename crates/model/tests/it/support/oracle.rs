@@ -2,7 +2,9 @@
 //! search that computes tolerances, and nothing else.
 
 use locksim_model::engine::World;
-use locksim_model::{Duration, Event, EventKind, Fault, Setup, Start, Time, WorkloadKind};
+use locksim_model::{
+    Duration, Event, EventKind, Extent, Fault, FaultKind, Setup, Start, Target, Time, WorkloadKind,
+};
 use locksim_test_support::{A, B, millis, seconds};
 use rand::{RngExt as _, SeedableRng as _};
 use rand_chacha::ChaCha8Rng;
@@ -35,7 +37,7 @@ impl Claim {
 pub fn find_lost_lock(lock: &Setup, claim: Claim, seed: u64) -> Option<Setup> {
     let mut random = ChaCha8Rng::seed_from_u64(seed);
     (0..RUN_COUNT).find_map(|index| {
-        let may_queue = lock.workload.kind() == WorkloadKind::Update && index % 3 == 2;
+        let may_queue = lock.workload.kind() != WorkloadKind::Cron && index % 3 == 2;
         let run = fault_free_run(lock, may_queue, &mut random);
         let starts = start_times(&run, claim, &mut random);
         try_starts(&run, claim, &starts, &mut random)
@@ -47,11 +49,18 @@ fn up_to(longest: Duration, random: &mut ChaCha8Rng) -> Duration {
 }
 
 /// Returns a run of two clients that begins at a random time. Client A acquires the lock first,
-/// unless it `queues` behind client B, either immediately or at any time during B's work.
+/// unless it `queues` behind client B, either immediately or at any time during B's work. A
+/// leader waits until B is shut down.
 fn fault_free_run(lock: &Setup, queues: bool, random: &mut ChaCha8Rng) -> Setup {
     let first = Time::ZERO + up_to(lock.profile().scan_period.max(seconds(1)), random);
     let second = first + lock.jitter * 2 + millis(1);
     let pair = Setup { seed: random.random(), ..*lock }.with_faults([]).with_clients_up_to(B);
+    if queues && lock.workload.kind().is_leader() {
+        let at = second + lock.max_latency() * 4 + up_to(cycle(lock), random);
+        let shutdown = Fault::new(FaultKind::Shutdown, Target::Client(B), Extent::Forever);
+        let takeover = pair.with_start(B, first).with_start(A, second);
+        return takeover.with_faults([shutdown.with_start(Start::At(at))]);
+    }
     if queues {
         let delay = if random.random() { lock.clients[B].work } else { Duration::ZERO };
         return pair.with_start(B, first).with_start(A, second + up_to(delay, random));
