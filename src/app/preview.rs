@@ -3,8 +3,6 @@
 //! The preview paints into the prerendered HTML without Leptos. The components replace that HTML
 //! instead of hydrating it, because a URL can ask for any other run.
 
-use std::cell::Cell;
-
 use locksim_model::StorageCheckKind;
 use locksim_params::{Query, Resolved, ResolvedQuery, schema};
 use locksim_view::diagram::{HandleKind, Placement, Scene, SceneSpec, Theme};
@@ -21,17 +19,7 @@ use crate::app::browser::canvas::paint;
 use crate::app::browser::{self, find};
 use crate::app::state::mode::Disclosure;
 use crate::app::state::panels::Panel;
-
-thread_local! {
-    /// The scene of the preview, until the components take it over.
-    static PREVIEWED: Cell<Option<(SceneSpec, Placement, Scene)>> = const { Cell::new(None) };
-}
-
-/// Returns the scene of the preview if it is that of `spec`, so that it is not computed twice.
-pub fn take_scene(spec: SceneSpec, placement: Placement) -> Option<Scene> {
-    let (shown_spec, shown_placement, scene) = PREVIEWED.take()?;
-    if shown_spec == spec && shown_placement == placement { Some(scene) } else { None }
-}
+use crate::app::state::previewed;
 
 /// Renders the summary, diagram and verdict, and returns whether it succeeded. There is no preview
 /// for long runs, quizzes, exercises, presentations, or URLs with a playback position. Nor has the
@@ -62,7 +50,7 @@ fn render_preview(query: &ResolvedQuery, placement: Placement) -> Option<()> {
 
     render_diagram(&container, &scene, is_figure)?;
     render_text(query, &scene, is_figure)?;
-    PREVIEWED.set(Some((spec, placement, scene)));
+    previewed::store(spec, placement, scene);
     Some(())
 }
 

@@ -9,6 +9,7 @@ pub mod keyed;
 pub mod mode;
 pub mod panels;
 pub mod player;
+pub mod previewed;
 pub mod quiz;
 pub mod run;
 pub mod timeline;

@@ -13,8 +13,8 @@ use locksim_view::diagram::{PendingScene, Placement, Scene, SceneSpec};
 use locksim_view::text::run_summary;
 
 use super::player::PlayerState;
+use super::previewed;
 use super::url::UrlState;
-use crate::app::preview;
 use crate::app::tasks::requests::{FollowUpRequest, PENDING_TEXT, VerdictRequest};
 use crate::app::tasks::slices::run_in_slices;
 use crate::app::tasks::worker::WorkerResource;
@@ -55,8 +55,8 @@ impl RunState {
 
         let quick = memo_by_identity(move |_| {
             let (runs, placement) = requested.get();
-            let previewed = preview::take_scene(runs, placement);
-            previewed.or_else(|| Scene::try_quick(runs, placement)).map(Arc::new)
+            let scene = previewed::take(runs, placement);
+            scene.or_else(|| Scene::try_quick(runs, placement)).map(Arc::new)
         });
         let long = long_scene(Memo::new(move |_| {
             let is_long = quick.read().is_none();
