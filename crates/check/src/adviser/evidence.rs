@@ -56,9 +56,11 @@ fn worst_case_run(requirement: Requirement, lock: &Resolved, required: RequiredV
     let work = run.max_work_duration();
     let witness = || required.measure(requirement, lock).limit.witness;
     let disrupted = |disruption, duration| {
-        let worst = ToleranceSearch::new(&run, disruption).worst_injection().to_setup(duration);
-        // To run faster, the search makes leaders write less often. Restore the original clients.
-        if workload.kind().is_leader() {
+        let injection = ToleranceSearch::new(&run, disruption).injection_for(duration);
+        let worst = injection.to_setup(duration);
+        // To run faster, the search makes leaders write less often. Restore the original clients, unless
+        // A takes over from a leader whose last write could then delay the handover.
+        if workload.kind().is_leader() && injection.run.faults.is_empty() {
             worst.map_clients(|id, client| ClientSetup { start: client.start, ..run.clients[id] })
         } else {
             worst

@@ -510,3 +510,14 @@ fn runs_lost_by_a_crash_are_those_that_a_run_misses() {
         assert_eq!(counted, Some(run.outcome.missed.into()), "{lock}");
     }
 }
+
+#[test]
+fn evidence_has_a_previous_leader_only_if_the_first_leader_tolerates_the_outage() {
+    for (outage, has_takeover) in [("5.5", true), ("8", false)] {
+        let query = format!("library=etcd&workload=leader&lease=10&latency=300&outage={outage}");
+        let findings = assessment(&query).current.findings;
+        let finding = findings.iter().find(|it| it.id == FindingId::OutageNotTolerated);
+        let run = finding.and_then(|it| it.evidence.as_ref()).expect(&query).setup();
+        assert_eq!(run.faults.len() == 2, has_takeover, "{query}");
+    }
+}

@@ -10,8 +10,8 @@ use crate::time::Duration;
 pub struct Limit {
     /// The duration, or the reason that there is none.
     pub duration: LimitValue,
-    /// An example run that reaches the limit. If the limit has no duration or a tolerance is zero, this
-    /// run shows why.
+    /// An example run that reaches the limit. If the limit has no duration, this run shows why. If a
+    /// tolerance is zero, its fault lasts 1 ms. A run can fall short of a limit by its safety margin.
     pub witness: Setup,
 }
 

@@ -4,7 +4,8 @@
 //! [`Setup::limits`] computes all of these, and the free functions in this module compute one each.
 //! Every result includes a *witness*: a [`Setup`] that demonstrates the result when run. A witness
 //! uses worst-case timing, so its start times, latency and backoff can differ from yours. Its holder
-//! is client A, which may have waited in the queue behind client B.
+//! is client A, which may have waited in the queue behind client B. If both are leaders, the witness
+//! then shuts B down, which does not count as a fault.
 //!
 //! All limits assume a single fault at the worst possible time, and that each client acquires the
 //! lock once. They ignore the setup's faults and start times, and add a second client if the setup

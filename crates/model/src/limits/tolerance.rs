@@ -131,10 +131,12 @@ struct WorstCase {
 ///
 /// This is not a proof, for these reasons:
 ///
-/// - It takes the runs between two that behave alike to do so too, and does not count retries.
+/// - It takes the runs between two that behave alike to do so too. Repeated events, such as
+///   retries, count only once, except between two arrivals.
 /// - It tries shorter durations only at the end of each window, so it could miss a loss that needs
 ///   both an earlier start and a shorter duration than the limit.
-/// - It varies when the holder has joined the queue only for faults that begin during the handover.
+/// - It varies when the holder has joined the queue only for faults that begin during the handover,
+///   and only if the wait can exceed a renewal interval.
 /// - Jitter and random backoffs are not searched, but covered by a safety margin.
 #[derive(Debug)]
 pub struct ToleranceSearch {
@@ -208,6 +210,18 @@ impl ToleranceSearch {
     /// Returns the run and start time for which the disruption is hardest to tolerate.
     pub fn worst_injection(&self) -> Injection {
         self.worst_case().injection
+    }
+
+    /// Returns an injection that costs the lock if the disruption lasts for `duration`, which must exceed
+    /// the limit. Its run has a previous leader only if the first leader would tolerate that duration.
+    pub fn injection_for(&self, duration: Duration) -> Injection {
+        let worst = self.worst_injection();
+        if worst.run.faults.is_empty() {
+            return worst;
+        }
+        let first = ToleranceSearch { runs: self.runs.clone(), waiting_runs: Vec::new(), ..*self };
+        let WorstCase { duration: tolerance, injection } = first.worst_case();
+        if tolerance.finite().is_some_and(|limit| limit < duration) { injection } else { worst }
     }
 
     /// Returns the longest disruption during which the holder keeps the lock at any start time. It is

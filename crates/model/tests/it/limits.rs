@@ -715,3 +715,13 @@ fn holder_that_tolerates_no_outage_of_one_form_tolerates_none_even_if_another_is
     assert_eq!((mode, limit.duration), (OutageMode::Refuse, LimitValue::Finite(Duration::ZERO)));
     assert!(loses_lock(&Trace::of(&limit.witness)));
 }
+
+#[test]
+fn outage_tolerance_after_a_handover_is_the_same_if_the_work_ends_soon_after_it() {
+    for work in [7, 12, 30] {
+        let lock =
+            resolve_query(&format!("service=consul&lease=10&abort=on&latency=200&work={work}"));
+        let limit = Limits::of(lock.setup()).outage(OutageMode::Hang).duration;
+        assert_eq!(limit, LimitValue::Finite(millis(4_100)), "{work}");
+    }
+}

@@ -109,6 +109,8 @@ const REGRESSIONS: &[&str] = &[
     // A handover, whose renewal shifts the retries, to a holder that would renew anyway.
     "service=etcd&lease=10&abort=on&work=30&latency=700",
     "service=consul&workload=leader&lease=10&abort=on&latency=200",
+    // The same, if the work ends before the second renewal.
+    "service=consul&lease=10&abort=on&latency=200&work=7",
     // A key that is set at the end of a millisecond.
     "library=node-redlock&work=1.890298",
     "service=redlock&workload=cron&lease=1.75&renew=work&hold=2",

@@ -77,6 +77,7 @@ pub struct Behavior {
     fault_end: Time,
     during_fault: Occurrences,
     after_fault: Occurrences,
+    renewals_after_fault: Vec<Time>,
     steps: Vec<Step>,
 }
 
@@ -87,6 +88,7 @@ impl Behavior {
             fault_end,
             during_fault: Occurrences::default(),
             after_fault: Occurrences::default(),
+            renewals_after_fault: Vec::new(),
             steps: Vec::with_capacity(64),
         }
     }
@@ -97,8 +99,12 @@ impl Behavior {
 
     /// Records `event` if it is the holder's.
     pub fn add_event(&mut self, event: &Event) {
-        if event.client() == Some(A) {
-            add_once(&mut self.occurrences_at(event.at).events, discriminant(&event.kind));
+        if event.client() != Some(A) {
+            return;
+        }
+        add_once(&mut self.occurrences_at(event.at).events, discriminant(&event.kind));
+        if event.at >= self.fault_end && matches!(event.kind, EventKind::Renewed { .. }) {
+            self.renewals_after_fault.push(event.at);
         }
     }
 
@@ -119,11 +125,11 @@ impl Behavior {
             && self.after_fault.matches(&other.after_fault)
     }
 
-    /// Returns whether a run whose fault is `distance` later ends at the same time or that much later,
-    /// as it does if it recovers with the same retry.
-    pub fn ends_in_step(&self, later: &Behavior, distance: Duration) -> bool {
-        let ends = self.steps.last().zip(later.steps.last());
-        ends.is_none_or(|(own, other)| other.at == own.at || other.at == own.at + distance)
+    /// Returns whether a run whose fault is `distance` later recovers with the same retry, which means
+    /// that its renewals are confirmed at the same times or that much later.
+    pub fn recovers_in_step(&self, later: &Behavior, distance: Duration) -> bool {
+        let mut pairs = self.renewals_after_fault.iter().zip(&later.renewals_after_fault);
+        pairs.all(|(own, other)| *other == *own || *other == *own + distance)
     }
 
     /// Estimates by how much this run's fault must be shifted or extended to change the order of the

@@ -44,7 +44,7 @@ impl Sample {
             (LockFate::Kept, LockFate::Kept) => {
                 let distance = later.offset.saturating_sub(self.offset);
                 own.matches(other)
-                    && (retries == Retries::Ignored || own.ends_in_step(other, distance))
+                    && (retries == Retries::Ignored || own.recovers_in_step(other, distance))
             }
             (LockFate::Kept, LockFate::Lost) | (LockFate::Lost, LockFate::Kept) => false,
         }
