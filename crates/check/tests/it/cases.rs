@@ -291,10 +291,11 @@ fn minimum_hold_fits_within_lease_and_job_period() {
 #[test]
 #[ignore = "slow: run by `cargo xtask test --only slow`"]
 fn settings_with_too_many_renewals_are_not_approved() {
-    let assessment =
-        assessment("service=etcd&lease=800&work=2&hold=3000&interval=0.1&clients=4&check=on");
+    let assessment = assessment(
+        "service=zookeeper&workload=leader&lease=1h&max-session=1h&deadline=48h&outage=5",
+    );
     assert!(
-        assessment.current.skipped.contains(&(Requirement::Pause, UncheckedReason::UnknownLimit))
+        assessment.current.skipped.contains(&(Requirement::Outage, UncheckedReason::UnknownLimit))
     );
 }
 
