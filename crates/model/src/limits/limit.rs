@@ -23,8 +23,8 @@ pub enum LimitValue {
     /// No duration works, not even zero, for example because the work outlasts a lease that is
     /// never renewed.
     Impossible,
-    /// The limit was not computed, because its search would take too many steps, or because
-    /// jitter or random backoffs decide the worst case and no safety margin is left for them.
+    /// The limit was not computed, because its search would take too many steps, or because the worst
+    /// case depends on jitter, random backoffs or the waiters' timing, and no safety margin covers that.
     Unknown,
     /// The limit is this duration.
     Finite(Duration),

@@ -22,10 +22,9 @@ const PARTITION: Fault =
 /// The result is zero if the leader always steps down first.
 pub fn leader_overlap(setup: &Setup) -> Limit {
     let lock = &baseline(setup);
-    let none = no_overlap(lock);
     match longest_overlap(lock, Duration::FOREVER) {
         Ok(worst) => worst.limit,
-        Err(OutOfSteps) => Limit { duration: LimitValue::Unknown, ..none },
+        Err(OutOfSteps) => Limit { duration: LimitValue::Unknown, ..no_overlap(lock) },
     }
 }
 
@@ -63,17 +62,17 @@ fn longest_overlap(lock: &Setup, enough: Duration) -> Result<WorstOverlap, OutOf
         // To a leader, a partition looks like an outage in which requests hang.
         let tenure = Tenure::of(&run, Disruption::Outage(OutageMode::Hang), budget)?;
         worst.is_lost_without_fault |= tenure.lost_at.is_some();
-        // Both times of a handover either move with the start of the partition or do not, so its
-        // extremes are at the ends of a window.
+        // The loss of the lock and the step-down each move with the start of the partition or do
+        // not, so the extremes are at the ends of a window.
         let ends = tenure.windows.iter().flat_map(|window| {
             [*window.starts.end(), *window.starts.start()].map(|start| (window, start))
         });
         for (window, start) in ends {
-            let continuous = Handover::of(window.world(Duration::ZERO), start, budget)?;
+            let continuous = PartitionTimes::of(window.world(Duration::ZERO), start, budget)?;
             for delay in continuous.worst_delays(&run) {
                 let run = run.with_start_delay(delay);
                 let world = World::new(&runs::simplified(&run));
-                let duration = Handover::of(world, start + delay, budget)?.overlap(&run);
+                let duration = PartitionTimes::of(world, start + delay, budget)?.overlap(&run);
                 if duration > worst.limit.duration {
                     let witness = run.with_faults([PARTITION.with_start(Start::At(start + delay))]);
                     worst.limit = Limit { duration, witness };
@@ -89,14 +88,18 @@ fn longest_overlap(lock: &Setup, enough: Duration) -> Result<WorstOverlap, OutOf
 
 /// The two times between which a partitioned leader works without its lock.
 #[derive(Default)]
-struct Handover {
+struct PartitionTimes {
     freed_at: Option<Time>,
     stepped_down_at: Option<Time>,
 }
 
-impl Handover {
+impl PartitionTimes {
     /// Partitions the leader of `world` at `start`, and follows it until it steps down or never will.
-    fn of(mut world: World, start: Time, budget: &StepBudget) -> Result<Handover, OutOfSteps> {
+    fn of(
+        mut world: World,
+        start: Time,
+        budget: &StepBudget,
+    ) -> Result<PartitionTimes, OutOfSteps> {
         advance(&mut world, start, budget)?;
         let mut events = Vec::<Event>::new();
         world.inject(start, PARTITION, &mut events);
@@ -108,7 +111,7 @@ impl Handover {
         let keepalive = run.profile().keepalive().finite().unwrap_or_default();
         let end = start + runs::saturation_duration(run) + next_check + keepalive;
         let mut driver = FastForward::until(end);
-        let mut handover = Handover::default();
+        let mut times = PartitionTimes::default();
         while world.now() < end {
             spend_step(budget, &world)?;
             match driver.step(&mut world, &mut events) {
@@ -125,19 +128,19 @@ impl Handover {
                     // A waiter could poll at exactly this time.
                     EventKind::LocalLeaseExpired => is_own && is_timed_by_waiters,
                     EventKind::Aborted { .. } if is_own => {
-                        return Ok(Handover { stepped_down_at: Some(event.at), ..handover });
+                        return Ok(PartitionTimes { stepped_down_at: Some(event.at), ..times });
                     }
                     _ => false,
                 };
                 if is_freed {
-                    handover.freed_at.get_or_insert(event.at);
+                    times.freed_at.get_or_insert(event.at);
                 }
             }
         }
-        Ok(handover)
+        Ok(times)
     }
 
-    /// Returns the delays of `run` that can make the overlap longest, if this handover had continuous
+    /// Returns the delays of `run` that can make the overlap longest, given these times with continuous
     /// scans: the lease expires at a scan, or the library's deadline just misses one.
     fn worst_delays(&self, run: &Setup) -> Vec<Duration> {
         let deadlines = [self.freed_at, self.stepped_down_at.map(|at| at - MICROSECOND)];

@@ -3,7 +3,7 @@
 
 use super::limit::{Limit, LimitValue, bisect};
 use super::tolerance::{Disruption, LockFate, MAX_SEARCH_STEPS, ToleranceSearch};
-use super::worst_case::{A, B, baseline, with_max_latency};
+use super::worst_case::{A, B, MILLISECOND, baseline, with_max_latency};
 use crate::budget::StepBudget;
 use crate::outcome::Outcome;
 use crate::protocol::Protocol;
@@ -32,7 +32,7 @@ pub fn max_work(setup: &Setup) -> Limit {
         Some(LockFate::Lost) => bisect(cutoff, |work| fate(work) == Some(LockFate::Kept)),
         None => return Limit { duration: LimitValue::Unknown, witness: *lock },
     };
-    let duration = match fate(work + Duration::from_millis(1)) {
+    let duration = match fate(work + MILLISECOND) {
         Some(_) => LimitValue::Finite(work),
         None => LimitValue::Unknown,
     };

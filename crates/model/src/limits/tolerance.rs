@@ -105,10 +105,10 @@ impl Injection {
     /// Returns the run in which the disruption lasts for `duration`. If `duration` is zero, returns
     /// the run without it.
     pub fn to_setup(&self, duration: Duration) -> Setup {
-        let fault = self.disruption.to_fault(duration).with_start(self.start);
         if duration.is_zero() {
             return self.run;
         }
+        let fault = self.disruption.to_fault(duration).with_start(self.start);
         let faults = FaultList::of([fault].into_iter().chain(self.run.faults.iter().copied()));
         self.run.with_faults(faults.unwrap_or([fault].into()))
     }
@@ -137,7 +137,8 @@ struct WorstCase {
 ///   both an earlier start and a shorter duration than the limit.
 /// - It varies when the holder has joined the queue only for faults that begin during the handover,
 ///   and only if the wait can exceed a renewal interval.
-/// - Jitter and random backoffs are not searched, but covered by a safety margin.
+/// - Jitter and random backoffs are not searched. A safety margin estimates their effect, and can be
+///   too small if the jitter exceeds the renewal interval.
 #[derive(Debug)]
 pub struct ToleranceSearch {
     /// The fault-free runs into which the disruption is injected. Never empty.
@@ -254,7 +255,7 @@ impl ToleranceSearch {
 
     fn worst_case(&self) -> WorstCase {
         self.find_worst_case(&StepBudget::of(MAX_SEARCH_STEPS)).unwrap_or_else(|OutOfSteps| {
-            let injection = self.injection(self.runs[0], Time::ZERO);
+            let injection = self.injection_at_start(self.runs[0]);
             WorstCase { duration: LimitValue::Unknown, injection }
         })
     }
@@ -262,7 +263,7 @@ impl ToleranceSearch {
     fn find_worst_case(&self, budget: &StepBudget) -> Result<WorstCase, OutOfSteps> {
         let impossible = |injection| Ok(WorstCase { duration: LimitValue::Impossible, injection });
         if let Some(run) = runs::with_shared_lock(&self.runs[0]) {
-            return impossible(self.injection(run, Time::ZERO));
+            return impossible(self.injection_at_start(run));
         }
 
         let space = FaultSpace::of(&self.runs, &self.waiting_runs, self.disruption, budget)?;
@@ -277,14 +278,14 @@ impl ToleranceSearch {
             || shortest.as_ref().is_some_and(|lost| lost.duration <= MILLISECOND);
         let injection = match shortest {
             Some(lost) => lost.at_worst_phase(),
-            None => self.injection(self.runs[0], Time::ZERO),
+            None => self.injection_at_start(self.runs[0]),
         };
         let duration = if is_known { bound.tolerance } else { LimitValue::Unknown };
         Ok(WorstCase { duration, injection })
     }
 
-    fn injection(&self, run: Setup, start: Time) -> Injection {
-        Injection { run, disruption: self.disruption, start: Start::At(start) }
+    fn injection_at_start(&self, run: Setup) -> Injection {
+        Injection { run, disruption: self.disruption, start: Start::At(Time::ZERO) }
     }
 }
 

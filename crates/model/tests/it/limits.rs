@@ -422,10 +422,8 @@ fn each_limit_is_demonstrated_by_its_example_run() {
 /// Fails unless the example run keeps the lock, and loses it if its fault lasts up to 1 ms longer.
 fn assert_shows_tolerance(limit: Limit, has_margin: bool, query: &str) {
     let witness = limit.witness;
-    let (LimitValue::Finite(duration), Some(fault)) = (limit.duration, witness.faults.first())
-    else {
-        return;
-    };
+    let Some(duration) = limit.duration.finite() else { return };
+    let Some(fault) = witness.faults.first() else { return };
     let is_lost = |extra| {
         let longer = fault.with_amount(duration + Duration::from_micros(extra));
         let faults =

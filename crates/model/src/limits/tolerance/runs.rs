@@ -1,5 +1,4 @@
-//! Builds the fault-free runs into which a pause or outage is injected. The holder is always client
-//! A.
+//! Builds the runs into which a pause or outage is injected. The holder is always client A.
 
 use crate::fault::{Extent, Fault, FaultKind, Start, Target};
 use crate::limits::margin::Margins;
@@ -221,13 +220,12 @@ fn behind(run: &Setup, last: ClientId) -> Setup {
 /// Returns `run` without the steps that cannot affect when A's lease expires: later jobs, and the
 /// polling of a client B that starts after the holder.
 pub fn simplified(run: &Setup) -> Setup {
-    let faults = if is_queued(run) { None } else { run.faults.with(Fault::crash(B)) };
-    with_single_job(run.with_faults(faults.unwrap_or(run.faults)))
-}
-
-/// Returns whether A waits behind another client before it acquires the lock.
-fn is_queued(run: &Setup) -> bool {
-    run.clients[B].start <= run.clients[A].start
+    let run = with_single_job(*run);
+    let is_queued = run.clients[B].start <= run.clients[A].start;
+    if is_queued {
+        return run;
+    }
+    run.with_faults(run.faults.with(Fault::crash(B)).unwrap_or(run.faults))
 }
 
 /// Returns whether A is a leader that renews its lock forever.

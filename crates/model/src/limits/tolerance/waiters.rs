@@ -38,13 +38,17 @@ pub fn losing_handovers(
     duration: Duration,
     budget: &StepBudget,
 ) -> Result<Vec<Tenure>, OutOfSteps> {
+    if duration.is_zero() {
+        return Ok(Vec::new());
+    }
+
     let mut losing = Vec::new();
     for (first, last) in handovers.iter().zip(handovers.iter().skip(1)) {
         let length = last.run.clients[A].start.since(first.run.clients[A].start);
         for start in first.windows.iter().map(|window| *window.starts.end()) {
             let moves_with_arrival =
                 last.windows.iter().any(|window| *window.starts.end() == start + length);
-            if !moves_with_arrival || duration.is_zero() {
+            if !moves_with_arrival {
                 continue;
             }
             let probe = |delay| {
@@ -85,7 +89,7 @@ fn aligning_delays(run: &Setup, budget: &StepBudget) -> Result<Vec<Duration>, Ou
     };
 
     // The steps of the handover stay where they are, while those of a renewal move with the arrival.
-    let shifted = steps_as_waiter(&run.with_start(A, arrival + MICROSECOND), budget)?;
+    let shifted = steps_as_waiter(&arriving_later(run, MICROSECOND), budget)?;
     let last_cycle = (arrival + interval).max(acquired - interval)..=acquired;
     let moving = steps.iter().filter(|at| last_cycle.contains(at) && !shifted.contains(at));
     let gaps = moving.map(|at| acquired.since(*at));
