@@ -75,5 +75,5 @@ fn first_counterexample_of_stateright(bencher: Bencher, case: (&str, &str)) {
 
 fn check(case: (&str, &str)) -> CheckResult {
     let (run, bounds) = parse_case(case);
-    ScheduleModel::new(&run, bounds).check()
+    ScheduleModel::new(&run, bounds).check().expect("model checker should finish")
 }

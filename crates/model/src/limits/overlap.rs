@@ -58,7 +58,13 @@ struct WorstOverlap {
 fn longest_overlap(lock: &Setup, enough: Duration) -> Result<WorstOverlap, OutOfSteps> {
     let budget = &StepBudget::of(MAX_SEARCH_STEPS);
     let mut worst = WorstOverlap { limit: no_overlap(lock), is_lost_without_fault: false };
-    for run in runs::holder_runs(lock, true) {
+    let mut runs = runs::holder_runs(lock, true);
+    if !lock.jitter.is_zero() {
+        // A fast renewal starts the server's lease sooner, while the leader's deadline stays.
+        runs.extend(runs::holder_runs(&Setup { jitter: Duration::ZERO, ..*lock }, true));
+    }
+
+    for run in runs {
         // To a leader, a partition looks like an outage in which requests hang.
         let tenure = Tenure::of(&run, Disruption::Outage(OutageMode::Hang), budget)?;
         worst.is_lost_without_fault |= tenure.lost_at.is_some();

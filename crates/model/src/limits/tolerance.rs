@@ -137,8 +137,8 @@ struct WorstCase {
 ///   both an earlier start and a shorter duration than the limit.
 /// - It varies when the holder has joined the queue only for faults that begin during the handover,
 ///   and only if the wait can exceed a renewal interval.
-/// - Jitter and random backoffs are not searched. A safety margin estimates their effect, and can be
-///   too small if the jitter exceeds the renewal interval.
+/// - Jitter and random backoffs are not searched. It uses the longest delays, and also the shortest
+///   latency if that reorders the holder's steps. A safety margin stands for any mix of the two.
 #[derive(Debug)]
 pub struct ToleranceSearch {
     /// The fault-free runs into which the disruption is injected. Never empty.

@@ -229,6 +229,8 @@ fn first_holder_and_waiter_survive_pause_within_limit_at_every_step() {
         "service=zookeeper&scenario=custom&lease=1.8701&pause=2.25&work=2.789&unlock=early\
          &latency=261.806&client-a=works&tick=1.35",
         "service=redis&scenario=custom&lease=3&renew=on&check=on&work=3&latency=0",
+        "library=redisson&scenario=custom&lease=2.315&work=1.688&hold=1.75&interval=0.1&jitter=250\
+         &client-a=works&worst-backoff=on&max-wait=2.75&release=naive",
         "library=laravel&workload=update&scenario=custom&lease=3&renew=on&retry-work=on&work=3\
          &hold=0.75&unlock=early&latency=0&client-a=checks&worst-backoff=on&release=safe&extend=blind",
     ];
@@ -702,6 +704,21 @@ fn overlap_of_leaders_holds_if_their_checks_are_minutes_apart() {
         });
         let longest = overlaps.max().expect("the interval has a start time");
         assert!(longest <= limit && limit < longest + seconds(2), "{query}: {limit}, {longest}");
+    }
+}
+
+#[test]
+fn overlap_of_leaders_holds_if_jitter_makes_a_renewal_fast() {
+    for settings in ["service=etcd&lease=2&deadline=2.35", "service=redis&lease=2&deadline=2.85"] {
+        let query = format!("{settings}&workload=leader&scenario=custom");
+        let overlap = |network: &str| {
+            let lock = resolve_query(&format!("{query}&{network}"));
+            leader_overlap(lock.setup()).duration.finite().expect(&query)
+        };
+        for constant in ["latency=20", "latency=120", "latency=220"] {
+            assert!(!overlap(constant).is_zero(), "{query}&{constant}");
+            assert!(overlap(constant) <= overlap("latency=20&jitter=200"), "{query}&{constant}");
+        }
     }
 }
 

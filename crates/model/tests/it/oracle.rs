@@ -111,6 +111,8 @@ const REGRESSIONS: &[&str] = &[
     "service=consul&workload=leader&lease=10&abort=on&latency=200",
     // The same, if the work ends before the second renewal.
     "service=consul&lease=10&abort=on&latency=200&work=7",
+    // A renewal timer that is late after a pause, and that only a fast reply leaves time for.
+    "library=redisson&lease=2.315&work=3&interval=0.1&jitter=250",
     // A key that is set at the end of a millisecond.
     "library=node-redlock&work=1.890298",
     "service=redlock&workload=cron&lease=1.75&renew=work&hold=2",

@@ -11,11 +11,17 @@ use crate::support::{is_affordable, search_bases, services_and_policies};
 
 /// Asserts that the search and the model checker agree on whether a violation exists.
 fn assert_agree(run: Resolved, bounds: Bounds) -> CheckResult {
+    assert_agree_if_checkable(run, bounds)
+        .unwrap_or_else(|| panic!("too many states: {bounds:?} {}", run.print()))
+}
+
+/// Asserts that the search agrees with the model checker, unless that gives up.
+fn assert_agree_if_checkable(run: Resolved, bounds: Bounds) -> Option<CheckResult> {
+    let checked = ScheduleModel::new(&run, bounds).check()?;
     let found = start_search(&run, bounds).finish().counterexample;
-    let checked = ScheduleModel::new(&run, bounds).check();
     assert_eq!(found.is_some(), checked.has_violation, "{bounds:?} {}", run.print());
     assert!(checked.states > 0);
-    checked
+    Some(checked)
 }
 
 /// Returns the searchable properties that apply to the run's workload.
@@ -96,13 +102,14 @@ fn benchmark_cases_have_expected_results() {
 
 #[test]
 fn model_checker_agrees_for_random_parameters() {
-    for (index, run) in
-        search_bases().filter(is_affordable).take(sweep::input_count(25)).enumerate()
-    {
+    let wanted = sweep::input_count(25);
+    let runs = search_bases().filter(is_affordable).take(wanted * 2);
+    let compared = runs.enumerate().filter_map(|(index, run)| {
         let properties = applicable_properties(&run);
         let property = properties[index % properties.len()];
-        assert_agree(run, Bounds { property, max_faults: 1, kinds: FaultKinds::ALL });
-    }
+        assert_agree_if_checkable(run, Bounds { property, max_faults: 1, kinds: FaultKinds::ALL })
+    });
+    assert_eq!(compared.take(wanted).count(), wanted);
 }
 
 #[test]

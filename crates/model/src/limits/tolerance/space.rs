@@ -66,8 +66,9 @@ impl<'a> FaultSpace<'a> {
 
     /// Lowers `bound` until no disruption within it costs the lock. Returns the last run that did.
     pub fn shortest_loss(&self, bound: &mut Bound) -> Result<Option<LostRun>, OutOfSteps> {
-        let mut shortest = shortest_loss(&self.searches(self.iter()), bound)?;
+        let mut shortest = None;
         loop {
+            shortest = shortest_loss(&self.searches(self.iter()), bound)?.or(shortest);
             let losing = self.losing_handovers(bound.longest)?;
             let Some(shorter) = shortest_loss(&self.searches(losing.iter()), bound)? else {
                 return Ok(shortest);

@@ -24,6 +24,9 @@ pub const VIOLATING_CASES: [(&str, &str); 2] = [
     ("storage=fencing", "lost-update:1:pause.delay.crash"),
 ];
 
+/// The number of states after which the model checker gives up, which takes about a minute.
+const MAX_STATES: usize = 2_000_000;
+
 /// The model of all runs that add faults to a base setup.
 pub struct ScheduleModel {
     base: Setup,
@@ -89,15 +92,17 @@ impl ScheduleModel {
         ScheduleModel { base: *run.setup(), bounds, faults: run.search_space(bounds).faults() }
     }
 
-    /// Checks the model depth-first on one thread, and stops at the first violation.
-    pub fn check(self) -> CheckResult {
+    /// Checks the model depth-first on one thread, and stops at the first violation. Returns `None` if
+    /// there is none among the first [`MAX_STATES`], and others remain.
+    pub fn check(self) -> Option<CheckResult> {
         let checker = self.checker().threads(1).finish_when(HasDiscoveries::AnyFailures);
-        let checker = checker.spawn_dfs().join();
-        CheckResult {
+        let checker = checker.target_state_count(MAX_STATES).spawn_dfs().join();
+        let result = CheckResult {
             has_violation: checker.discovery(NO_VIOLATION).is_some(),
             states: checker.state_count(),
             unique: checker.unique_state_count(),
-        }
+        };
+        if result.has_violation || result.states < MAX_STATES { Some(result) } else { None }
     }
 
     fn is_safe(&self, state: &State) -> bool {
