@@ -2,13 +2,16 @@
 //! and the acquire timeout.
 
 use super::limit::{Limit, LimitValue, bisect};
+use super::tolerance::probe::OutOfSteps;
 use super::tolerance::{Disruption, LockFate, MAX_SEARCH_STEPS, ToleranceSearch};
 use super::worst_case::{A, B, MILLISECOND, baseline, with_max_latency};
 use crate::budget::StepBudget;
 use crate::outcome::Outcome;
+use crate::outcome_tracker::OutcomeTracker;
 use crate::protocol::Protocol;
 use crate::setup::Setup;
 use crate::time::{Duration, Time};
+use crate::world::{FastForward, World};
 
 /// Returns the longest work duration for which a holder keeps its lock in the absence of faults, in
 /// whole milliseconds.
@@ -46,21 +49,47 @@ pub fn with_skew(lock: &Setup, skew: Duration) -> Setup {
     pair.with_start(A, Time::ZERO).with_start(B, Time::ZERO + skew)
 }
 
-/// Returns whether a scheduled job runs only once per job period when two clients' timers are
-/// `skew` apart.
+/// Returns whether a scheduled job is known to run only once per job period when two clients' timers
+/// are `skew` apart.
 pub fn runs_once(lock: &Setup, skew: Duration) -> bool {
+    runs_twice(lock, skew) == Ok(false)
+}
+
+/// Fails if the run is cut short before the late client has had its answer.
+fn runs_twice(lock: &Setup, skew: Duration) -> Result<bool, OutOfSteps> {
     // If the skew is a whole job period or more, the late timer collides with the next scheduled
     // run.
     let is_same_period = lock.workload.period().is_none_or(|period| skew < period);
-    let outcome = Outcome::of(&with_skew(lock, skew));
-    outcome.duplicates + outcome.deduplicated == 0
-        && (lock.profile().is_once_per_period() || is_same_period)
+    if !is_same_period && !lock.profile().is_once_per_period() {
+        return Ok(true);
+    }
+
+    let mut world = World::new(&with_skew(lock, skew));
+    let mut driver = FastForward::until(Time::ZERO + skew);
+    let mut tracker = OutcomeTracker::default();
+    while driver.step(&mut world, &mut tracker).is_continue() {
+        let outcome = tracker.partial_outcome();
+        if outcome.duplicates + outcome.deduplicated > 0 {
+            return Ok(true);
+        }
+    }
+
+    let is_answered = world.now() > Time::ZERO + skew + attempt_duration(lock);
+    if world.is_cut_short() && !is_answered { Err(OutOfSteps) } else { Ok(false) }
+}
+
+/// Returns a bound on the time that a job without work takes to acquire, write and release.
+fn attempt_duration(lock: &Setup) -> Duration {
+    lock.max_latency() * 8 + Duration::from_millis(100)
 }
 
 /// Returns the largest scheduler skew with which a job still runs only once, in whole milliseconds.
 pub fn skew_tolerance(lock: &Setup) -> Limit {
-    let released = lock.workload.min_hold() + lock.max_latency() * 8 + Duration::from_millis(100);
-    if lock.profile().is_once_per_period() && runs_once(lock, released) {
+    let released = lock.workload.min_hold() + attempt_duration(lock);
+    let Ok(repeats_after_release) = runs_twice(lock, released) else {
+        return Limit { duration: LimitValue::Unknown, witness: with_skew(lock, released) };
+    };
+    if lock.profile().is_once_per_period() && !repeats_after_release {
         let witness = with_skew(lock, lock.workload.period().unwrap_or_default() / 2);
         return Limit { duration: LimitValue::Unbounded, witness };
     }
@@ -72,7 +101,11 @@ pub fn skew_tolerance(lock: &Setup) -> Limit {
         };
     }
     let skew = bisect(released, |skew| runs_once(lock, skew));
-    Limit { duration: LimitValue::Finite(skew), witness: with_skew(lock, skew) }
+    let duration = match runs_twice(lock, skew + MILLISECOND) {
+        Ok(_) => LimitValue::Finite(skew),
+        Err(OutOfSteps) => LimitValue::Unknown,
+    };
+    Limit { duration, witness: with_skew(lock, skew) }
 }
 
 /// Returns whether a scheduled job's minimum hold time elapses before its next run is due.

@@ -75,6 +75,17 @@ fn job_that_waits_runs_again_after_the_first_run() {
 }
 
 #[test]
+fn skew_tolerance_is_exact_or_unknown_if_the_hold_has_too_many_renewals_to_simulate() {
+    let tolerance = |settings: &str| {
+        let query = format!("workload=cron&every=24h&lease=5&renew=on&interval=0.1&{settings}");
+        skew_tolerance(resolve_query(&query).setup()).duration
+    };
+    let short = tolerance("hold=60").finite().expect("the job has a minimum hold");
+    assert_eq!(tolerance("hold=20h"), LimitValue::Finite(short + millis(20 * 3_600_000 - 60_000)));
+    assert_eq!(tolerance("hold=20h&jitter=5"), LimitValue::Unknown);
+}
+
+#[test]
 fn key_per_period_prevents_duplicates_on_any_number_of_redlock_servers() {
     for nodes in [1, 5] {
         let run = |once| {
