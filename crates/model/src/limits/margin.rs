@@ -80,14 +80,23 @@ fn session_margins(lock: &Setup, rules: SessionRules) -> Margins {
 /// needs none, because the waiter's worst-case polling is simulated. They consist of the
 /// [`renewal_margins`] plus the following:
 ///
+/// - Pause: a library can be slow to act on a timer that was due in a pause. A holder has such a timer
+///   only if its last reply came within the renewal interval, which it may not in the slowest run.
 /// - Step-down: a library that checks its lease only between renewals waits for the last to time out.
 fn key_margins(lock: &Setup) -> Margins {
     let awaits_renewal = !lock.client_rules.keys().last_retry_overrun.is_zero()
         && lock.abort_policy(A) != AbortPolicy::OnLocalExpiry
         && lock.deadline.is_none();
+    let round_trips = lock.latency * 2..=lock.max_latency() * 2;
+    let reply_races_timer = lock.has_renewals()
+        && !lock.jitter.is_zero()
+        && round_trips.contains(&lock.renewal_interval());
+
+    let renewal = renewal_margins(lock);
     Margins {
+        pause: renewal.pause + margin_if(reply_races_timer, lock.client_rules.keys().resume_delay),
         step_down: margin_if(awaits_renewal, lock.renewal_timeout()),
-        ..renewal_margins(lock)
+        ..renewal
     }
 }
 

@@ -74,7 +74,8 @@ fn runs_twice(lock: &Setup, skew: Duration) -> Result<bool, OutOfSteps> {
         }
     }
 
-    let is_answered = world.now() > Time::ZERO + skew + attempt_duration(lock);
+    let wait = lock.profile().max_wait().unwrap_or_default();
+    let is_answered = world.now() > Time::ZERO + skew + wait + attempt_duration(lock);
     if world.is_cut_short() && !is_answered { Err(OutOfSteps) } else { Ok(false) }
 }
 

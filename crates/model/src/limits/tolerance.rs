@@ -137,8 +137,8 @@ struct WorstCase {
 ///   both an earlier start and a shorter duration than the limit.
 /// - It varies when the holder has joined the queue only for faults that begin during the handover,
 ///   and only if the wait can exceed a renewal interval.
-/// - Jitter and random backoffs are not searched. It uses the longest delays, and also the shortest
-///   latency if that reorders the holder's steps. A safety margin stands for any mix of the two.
+/// - Jitter and random backoffs are not searched. It uses the longest delays, and adds a safety margin
+///   for a mix of short and long ones, which is tested against random runs.
 #[derive(Debug)]
 pub struct ToleranceSearch {
     /// The fault-free runs into which the disruption is injected. Never empty.

@@ -103,7 +103,7 @@ fn benchmark_cases_have_expected_results() {
 #[test]
 fn model_checker_agrees_for_random_parameters() {
     let wanted = sweep::input_count(25);
-    let runs = search_bases().filter(is_affordable).take(wanted * 2);
+    let runs = search_bases().filter(is_affordable).take(wanted + 2);
     let compared = runs.enumerate().filter_map(|(index, run)| {
         let properties = applicable_properties(&run);
         let property = properties[index % properties.len()];

@@ -14,21 +14,11 @@ use crate::time::{Duration, Time};
 /// Returns the runs in which A acquires the lock first, for each way in which a holder can behave.
 fn first_holders(lock: &Setup, is_outage: bool) -> Vec<Setup> {
     let run = base_run(lock, is_outage);
-    let fastest = Setup { latency: lock.latency, ..run };
-    let latencies = [Some(run), latency_reorders_steps(lock).then_some(fastest)];
-    let latencies = latencies.into_iter().flatten();
+    // Steps that coincide without latency can come in a worse order than with the shortest one.
+    let instant = lock.max_latency().is_zero().then_some(Setup { latency: Duration::ZERO, ..run });
+    let latencies = [Some(run), instant].into_iter().flatten();
     let behaviors = latencies.flat_map(|run| [Some(run), with_a_behaving_like_b(&run)]).flatten();
     behaviors.flat_map(|run| [with_min_hold_as_work(&run), Some(run)]).flatten().collect()
-}
-
-/// Returns whether the holder's steps come in another order with the shortest latency than with the
-/// longest. A safety margin covers only steps that move, and not those that the slowest run lacks.
-fn latency_reorders_steps(lock: &Setup) -> bool {
-    // A holder waits for its timer only if the reply comes first, and that timer can be late after a pause.
-    let round_trips = lock.latency * 2..=lock.max_latency() * 2;
-    let races_timer = !lock.jitter.is_zero() && round_trips.contains(&lock.renewal_interval());
-    // Without any latency, steps coincide.
-    races_timer || lock.max_latency().is_zero()
 }
 
 /// Returns the runs into which a disruption is injected. They vary the holder's behavior and its
