@@ -8,15 +8,16 @@
 //! its band.
 //!
 //! Bisection compares the order of a run's grants and writes, because a short and a long pause can
-//! be safe while one between them is not.
+//! be safe while one between them is not. With jitter, any pause also gives every later message another
+//! delay, so a map without a loss is completed by the fault search, which tries every start time.
 
 mod probe;
 mod site;
 mod statement;
 
 use locksim_model::engine::World;
-use locksim_model::search::{Bounds, SearchSpace};
-use locksim_model::{Duration, Fault, Setup, Time, Trace};
+use locksim_model::search::{Bounds, FaultKinds, Search, SearchSpace};
+use locksim_model::{ClientId, Duration, Fault, FaultKind, Setup, StorageGuarantee, Time, Trace};
 use locksim_params::ranges;
 pub use probe::DataOutcome;
 pub(crate) use probe::Probe;
@@ -32,6 +33,9 @@ const AXIS_ENDS: [u64; 9] = [3, 15, 60, 180, 900, 3_600, 10_800, 43_200, 172_800
 
 /// The number of equal steps between the selectable durations of the axis.
 const AXIS_STEPS: u64 = 60;
+
+/// The budget of the search that completes a map with jitter.
+const SEARCH_BUDGET: u64 = 1_000_000;
 
 /// The outcomes of all runs in which client A pauses once, or its write is delayed.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -121,6 +125,8 @@ pub struct Mapper {
     base: Setup,
     search_bound: Duration,
     sweeps: Vec<Sweep>,
+    /// The search for a loss that the sweeps have missed, until it has ended or is no longer needed.
+    search: Option<Search>,
 }
 
 impl Mapper {
@@ -145,7 +151,10 @@ impl Mapper {
             };
             site.candidates(&base).into_iter().map(sweep)
         });
-        Mapper { base: base.setup, search_bound, sweeps: sweeps.collect() }
+        let may_lose_by_chance =
+            !setup.jitter.is_zero() && setup.guarantee() != StorageGuarantee::Always;
+        let search = may_lose_by_chance.then(|| search_for_loss(base.setup));
+        Mapper { base: base.setup, search_bound, sweeps: sweeps.collect(), search }
     }
 
     /// Simulates whole runs until they have taken `steps` steps. Returns whether work remains.
@@ -161,9 +170,32 @@ impl Mapper {
                 }
             }
             if !self.include_stops() {
-                return false;
+                return self.advance_search(steps - taken);
             }
         }
+    }
+
+    /// Continues the search unless the map has a loss, and adds a sweep for the fault that it finds.
+    /// Returns whether work remains.
+    fn advance_search(&mut self, steps: u64) -> bool {
+        let mut samples = self.sweeps.iter().flat_map(|sweep| sweep.bisection.samples());
+        if samples.any(|sample| sample.result.outcome == DataOutcome::Lost) {
+            return false;
+        }
+        if self.search.as_mut().is_some_and(|search| search.advance(steps)) {
+            return true;
+        }
+
+        let found = self.search.take().and_then(|search| search.result().counterexample);
+        let Some(&[fault]) = found.as_ref().map(|found| &found.faults[..]) else { return false };
+        let Some(site) = FaultSite::of(&Trace::of(&self.base.with_faults([fault]))) else {
+            return false;
+        };
+        let mut bisection = Bisection::new(self.search_bound);
+        let rounded_down = Duration::from_millis(fault.duration().as_millis());
+        bisection.include([rounded_down, fault.duration().round_up(PRECISION)]);
+        self.sweeps.push(Sweep { site, fault: fault.with_amount(Duration::ZERO), bisection });
+        true
     }
 
     /// Returns the number of runs that have been simulated.
@@ -240,6 +272,14 @@ impl Mapper {
         };
         Strip { site, bands: starts.iter().zip(ends).map(band).collect() }
     }
+}
+
+/// Prepares a search for one pause of client A, or one delay of its write, that loses an update.
+fn search_for_loss(base: Setup) -> Search {
+    let kinds = FaultKinds::of(&[FaultKind::Pause, FaultKind::Delay]);
+    let space = SearchSpace::new(base, Bounds { kinds, ..Bounds::default() });
+    Search::from_space(space.only_client(ClientId::A).with_horizon(*ranges::FAULT.end()))
+        .with_budget(SEARCH_BUDGET)
 }
 
 /// Returns the durations with which `fault` ends at each of the first steps after its start.

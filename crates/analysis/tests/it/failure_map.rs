@@ -145,6 +145,9 @@ fn map_has_each_loss_that_search_finds_and_others_only_between_steps() {
          &interval=1.647&deadline=2.1&latency=250&seed=3292166384&starts=0.75&tick=0.523",
         "service=shedlock&scenario=overrun&renew=off&check=on&abort=on&clients=4&jitter=1145\
          &seed=1203805107&release=naive",
+        // Only a pause between two of A's attempts does, by giving other clients other delays.
+        "service=shedlock&scenario=delay&fence-reads=on&renew=work&check=on&abort=on&retry-work=on\
+         &clients=5&jitter=4108&seed=177688091",
     ];
     for run in random_runs(400).chain(narrow.map(resolve_query)) {
         let map = FailureMap::of(run.setup());

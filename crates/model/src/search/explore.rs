@@ -131,7 +131,7 @@ impl Search {
     /// Continues the search for about `steps` simulation steps. Cloning a run counts as one step.
     /// Returns whether the search has more work to do.
     pub fn advance(&mut self, steps: u64) -> bool {
-        let until = self.states + self.copies + steps;
+        let until = (self.states + self.copies).saturating_add(steps);
         while !self.is_finished && self.states + self.copies < until {
             self.explore_next();
             if self.states >= self.budget {
@@ -144,7 +144,7 @@ impl Search {
 
     /// Runs the search to completion.
     pub fn finish(mut self) -> SearchResult {
-        while self.advance(u64::MAX / 2) {}
+        while self.advance(u64::MAX) {}
         self.result()
     }
 

@@ -271,7 +271,8 @@ impl RunStatus for World {
         self.profile().is_pooled()
             // Jobs go on at an old primary, and would otherwise never repeat their state.
             || self.is_lock_bypassed_forever()
-            || self.is_permanent_key_of_idle_holder()
+            // A run that has not settled must not end, because it may yet count as deadlocked.
+            || (self.has_settled_after_faults() && self.is_permanent_key_of_idle_holder())
     }
 
     fn scan_phase(&self) -> Duration {

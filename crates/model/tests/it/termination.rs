@@ -206,3 +206,12 @@ fn hung_holder_blocks_forever_only_if_no_renewal_can_be_late() {
         assert_eq!(trace.outcome.ending, ending, "{query}");
     }
 }
+
+#[test]
+fn job_with_a_leaked_permanent_key_is_stuck_however_soon_its_periods_repeat() {
+    let leak = "service=redis&workload=cron&scenario=custom&lease=none&every=1&faults=leak:A:0";
+    for noop in ["", ",pause:B:10:0"] {
+        let outcome = Outcome::of(resolve_query(&format!("{leak}{noop}")).setup());
+        assert_eq!(outcome.ending, RunEndReason::Deadlock, "{noop}");
+    }
+}

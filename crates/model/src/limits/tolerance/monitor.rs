@@ -3,10 +3,8 @@
 use LockFate::{Kept, Lost};
 
 use crate::event::{AbortReason, Event, EventKind, LockEndReason, Observer, SkipReason};
-use crate::fact::Fact;
 use crate::limits::worst_case::A;
 use crate::setup::Setup;
-use crate::time::Time;
 
 /// What becomes of the holder's lock.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -42,14 +40,6 @@ impl LeaseMonitor {
 }
 
 impl Observer for LeaseMonitor {
-    fn on_fact(&mut self, _at: Time, fact: Fact) {
-        // client-go tries to release before it reports the loss. A longer outage delays that report,
-        // possibly beyond the work, but is not tolerated any better.
-        if self.is_timed_by_waiters && matches!(fact, Fact::RenewalAbandoned(A, _)) {
-            self.fate.get_or_insert(Lost);
-        }
-    }
-
     fn observe(&mut self, event: Event) {
         if event.client().is_some_and(|client| client != A) {
             return;

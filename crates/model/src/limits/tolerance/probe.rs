@@ -7,7 +7,6 @@ use super::behavior::Behavior;
 use super::monitor::{LeaseMonitor, LockFate};
 use crate::budget::StepBudget;
 use crate::event::{Event, Observer};
-use crate::fact::Fact;
 use crate::time::{Duration, Time};
 use crate::world::{FastForward, StopReason, World};
 
@@ -42,10 +41,6 @@ impl Observer for ProbeObserver {
     fn observe(&mut self, event: Event) {
         self.behavior.add_event(&event);
         self.monitor.observe(event);
-    }
-
-    fn on_fact(&mut self, at: Time, fact: Fact) {
-        self.monitor.on_fact(at, fact);
     }
 }
 

@@ -38,6 +38,7 @@ fn locks() -> impl Iterator<Item = Resolved> {
         "lease=3.176&abort=on&work=0.185511&hold=1.75&interval=2.85&latency=250",
         "service=zookeeper&workload=cron&work=3&every=2&interval=1.85&deadline=1.85&latency=0&jitter=103&tick=1.35",
         "service=zookeeper&workload=cron&deadline=0.1&unlock=early",
+        "service=kubernetes&lease=2&renew=work&abort=on&work=0.25&hold=0.5&unlock=early&shutdown=release",
     ];
     sample(any_setups())
         .take(sweep::input_count(400))
