@@ -228,10 +228,12 @@ impl Assumption {
             (SlowRenewalAfterPause(_), ClientRules::Keys(rules)) => {
                 rules.resume_delay = Duration::ZERO
             }
-            (SlowRenewalRetry, ClientRules::Keys(rules))
-                if matches!(rules.renewal_retry, RenewalRetry::NextInterval(_)) =>
-            {
-                rules.renewal_retry = RenewalRetry::OnTimeout
+            (SlowRenewalRetry, _) => {
+                if let Some(connection) = &mut setup.connection
+                    && matches!(connection.renewal_retry, RenewalRetry::NextInterval(_))
+                {
+                    connection.renewal_retry = RenewalRetry::OnTimeout;
+                }
             }
             (SlowNotification(_), ClientRules::Sessions(rules)) => {
                 rules.notification_delay = Duration::ZERO
@@ -239,13 +241,7 @@ impl Assumption {
             (SlowLastRetry(_), ClientRules::Keys(rules)) => {
                 rules.last_retry_overrun = Duration::ZERO
             }
-            (
-                SlowRenewalAfterPause(_)
-                | SlowRenewalRetry
-                | SlowLastRetry(_)
-                | SlowNotification(_),
-                _,
-            ) => {}
+            (SlowRenewalAfterPause(_) | SlowLastRetry(_) | SlowNotification(_), _) => {}
             (
                 ImmediatePromotion | FullGracePeriod | ZeroLockDelay | RetriesAfterError
                 | OwnLeaseTimer | NoLeaseTimer | StretchedTimeout(_) | EarlyDeadline(_)

@@ -43,13 +43,10 @@ const PHASES: u32 = 8;
 /// Simulates `setup` with one seed. The seed also selects the start time, and half of the seeds use
 /// the library’s best-case timing.
 pub(crate) fn sample_history(setup: &Setup, seed: u32, window: Option<Duration>) -> History {
-    let client_rules = if (seed / PHASES).is_multiple_of(2) {
-        setup.client_rules
-    } else {
-        setup.client_rules.best_case()
-    };
+    let timing =
+        if (seed / PHASES).is_multiple_of(2) { *setup } else { setup.with_best_case_timing() };
     let phase = setup.profile().scan_period * (seed % PHASES).into() / PHASES.into();
-    History::simulate(&Setup { seed, client_rules, ..*setup }, phase, window)
+    History::simulate(&Setup { seed, ..timing }, phase, window)
 }
 
 /// A conformance test case and all of its real runs.

@@ -172,9 +172,9 @@ fn restart_steps(case: &Case, fault: &Fault, server: ServerId) -> Vec<TimedOpera
 fn outage_steps(case: &Case, fault: &Fault) -> Vec<TimedOperation> {
     let setup = *case.resolved().setup();
     // A blackholed connection never recovers, so the library has to replace it on a timeout.
-    let replaces_connections = match setup.transport {
-        Transport::ReplacedOnTimeout | Transport::PerRequest { .. } => true,
-        Transport::Ideal | Transport::LongLived { .. } => false,
+    let replaces_connections = match setup.client_connection().transport {
+        Transport::ReplacedOnTimeout | Transport::PerRequest => true,
+        Transport::Ideal | Transport::LongLived => false,
     };
     let operation = match fault.kind {
         FaultKind::Outage if replaces_connections => Operation::Blackhole,

@@ -9,8 +9,9 @@ use super::event_queue::{EventQueue, ScheduledEvent, Timer};
 use super::fact::{Effect, Fact, Lease, LeaseOrigin, MessageFate};
 use super::fault::{Anchor, Fault, FaultKind, Route, Start, Target};
 use super::message::{Envelope, Message, Reply, Request};
-use super::network::{MessageFault, Network, Transport};
+use super::network::{MessageFault, Network};
 use super::node::{Attempt, ClientId, Node, ServerId};
+use super::protocol::{LockOptions, Transport};
 use super::random::Random;
 use super::time::{Duration, Time};
 use crate::counter::counters;
@@ -109,6 +110,8 @@ pub struct Context<'a> {
     /// The true time.
     pub now: Time,
 
+    /// The lock options of client A. Every client has the same connection and timeouts.
+    pub options: &'a LockOptions,
     /// The network that connects the actors.
     pub network: &'a mut Network,
     /// The random number generator.
@@ -182,6 +185,7 @@ impl Context<'_> {
     pub fn with_observer<'a>(&'a mut self, observer: &'a mut dyn Observer) -> Context<'a> {
         Context {
             now: self.now,
+            options: self.options,
             network: self.network,
             random: self.random,
             event_queue: self.event_queue,
@@ -240,9 +244,9 @@ impl Context<'_> {
     }
 
     /// Sends again what the partition that has just healed had dropped, if it `is_awaited`.
-    pub fn retransmit(&mut self, is_awaited: &dyn Fn(&Message, &Context) -> bool) {
+    pub fn retransmit(&mut self, is_awaited: &dyn Fn(&Message, Time) -> bool) {
         while let Some(envelope) = self.network.take_retransmission() {
-            if is_awaited(&envelope.message, self)
+            if is_awaited(&envelope.message, self.now)
                 && let Some(header) = envelope.header(self.attempts)
             {
                 self.report(Fact::MessageRetransmitted(header));
@@ -313,19 +317,19 @@ impl Context<'_> {
                 _,
             )
             | (_, Transport::Ideal) => {}
-            (_, Transport::LongLived { silence_timeout }) if delay.is_none() => {
+            (_, Transport::LongLived) if delay.is_none() => {
                 self.network.silence(client);
-                if let Some(timeout) = silence_timeout {
+                if let Some(timeout) = self.options.connection.silence_timeout {
                     let target = Target::Message(client, route);
                     let end = ScheduledEvent::FaultEnds(FaultKind::MessageLoss, target);
                     self.event_queue.schedule(self.now + timeout, end);
                 }
             }
             (_, Transport::ReplacedOnTimeout) => self.stall(client, envelope),
-            (Message::Request { .. }, Transport::PerRequest { timeout }) => {
-                return delay.filter(|delay| *delay < timeout);
+            (Message::Request { .. }, Transport::PerRequest) => {
+                return delay.filter(|delay| *delay < self.options.request_timeout);
             }
-            (_, Transport::LongLived { .. } | Transport::PerRequest { .. }) => {}
+            (_, Transport::LongLived | Transport::PerRequest) => {}
         }
 
         // Clients retry lock requests on their own, but they send each storage request once and

@@ -7,57 +7,11 @@ use super::fact::Effect;
 use super::fault::Route;
 use super::message::{Envelope, Message, Reply};
 use super::node::{ClientId, Node, ServerId};
+use super::protocol::Transport;
 use super::random::Random;
 use super::storage::StorageCheck;
 use super::time::{Duration, Time};
 use crate::counter::counters;
-
-/// How a client library uses its connections to the lock service, which decides what a delayed or
-/// lost message does to later messages.
-///
-/// On a real connection, TCP retransmits a message that a partition has dropped. It arrives one
-/// latency after the partition heals, unless the client has closed that connection by then.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
-pub enum Transport {
-    /// One idealized connection that never breaks. Later messages queue behind a delayed message,
-    /// and are unaffected by a lost one. Only the client resends what a partition has dropped.
-    #[default]
-    Ideal,
-    /// The library replaces a connection when a request on it times out. A delay or loss affects
-    /// only that request, and the library waits for its full timeout.
-    ReplacedOnTimeout,
-    /// The library opens a connection and a transaction for each request, and gives up after
-    /// `timeout`. A fault that is waiting for a message hits that handshake, whatever its
-    /// direction, so the request takes effect late or not at all. The transaction reads the clock
-    /// before it commits, so the lease of a late request counts from when it was sent.
-    PerRequest {
-        /// How long the library waits for each step of the handshake.
-        timeout: Duration,
-    },
-    /// The library sends everything on one long-lived connection. Later messages queue behind a
-    /// delayed message. TCP cannot skip a lost one, so the connection stays silent until the
-    /// library reconnects, if it ever does.
-    LongLived {
-        /// How long the library takes to replace a silent connection. `None` if that is up to its
-        /// lock protocol.
-        silence_timeout: Option<Duration>,
-    },
-}
-
-impl Transport {
-    /// Returns how long a silent connection stays open after a request on it, even if that has timed out.
-    pub(crate) fn silence_timeout(self) -> Option<Duration> {
-        match self {
-            Transport::LongLived { silence_timeout } => silence_timeout,
-            Transport::Ideal | Transport::ReplacedOnTimeout | Transport::PerRequest { .. } => None,
-        }
-    }
-
-    /// Returns whether a request reads the server's clock before it commits, and so before it arrives.
-    pub(crate) fn has_transactions(self) -> bool {
-        matches!(self, Transport::PerRequest { .. })
-    }
-}
 
 /// The links from clients to lock servers and to storage.
 ///
@@ -113,7 +67,7 @@ impl Network {
 
     /// Gives a client a new long-lived connection, which is neither silent nor held up by a delay.
     pub fn reconnect(&mut self, client: ClientId) {
-        if let Transport::LongLived { .. } = self.transport {
+        if self.transport == Transport::LongLived {
             self.silent_clients.retain(|silent| *silent != client);
             let is_old = |from, to| {
                 [from, to].contains(&Node::Client(client)) && ![from, to].contains(&Node::Storage)
@@ -179,7 +133,7 @@ impl Network {
         let mut merged: Option<MessageFault> = None;
         let has_handshake = matches!(
             (self.transport, envelope.message),
-            (Transport::PerRequest { .. }, Message::Request { .. })
+            (Transport::PerRequest, Message::Request { .. })
         );
         let handshake_reply = Envelope { from: envelope.to, to: envelope.from, ..*envelope };
         self.message_faults.retain_mut(|fault| {
@@ -315,7 +269,7 @@ impl Network {
         let is_delayed_write = matches!(envelope.message, Message::Write(_)) && !delay.is_zero();
         let is_in_order = self.jitter.is_zero() && delay.is_zero() && self.last_arrivals.is_empty();
         let has_own_connection =
-            matches!(self.transport, Transport::ReplacedOnTimeout | Transport::PerRequest { .. })
+            matches!(self.transport, Transport::ReplacedOnTimeout | Transport::PerRequest)
                 && !delay.is_zero()
                 && ![envelope.from, envelope.to].contains(&Node::Storage);
         if is_delayed_write || has_own_connection || is_in_order {

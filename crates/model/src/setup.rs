@@ -10,12 +10,11 @@ pub use validation::SetupError;
 use super::clock::Ppm;
 use super::fault::table::FaultEnvironment;
 use super::fault::{Fault, FaultKind, FaultList, Target};
-use super::network::Transport;
 use super::node::ClientId;
 use super::outcome::StorageGuarantee;
 use super::protocol::{
-    ClientRules, ConnectionPolicy, LockOptions, Protocol, RecordRules, ReleaseTimeout,
-    RenewalRetry, SilenceTimeout, reply_timeout, round_trip_timeout,
+    ClientConnection, ClientRules, ConnectionPolicy, LockOptions, Protocol, RecordRules,
+    ReleaseTimeout, RenewalRetry, SilenceTimeout, resend_interval, round_trip_timeout,
 };
 use super::random::Backoff;
 use super::service::{Service, ServiceProfile};
@@ -40,8 +39,9 @@ pub struct Setup {
     pub clients: Clients,
     /// The ways in which the client library differs from the service's standard client.
     pub client_rules: ClientRules,
-    /// How the client library uses its connections to the lock service.
-    pub transport: Transport,
+    /// How clients connect to the lock service, or `None` for the service's
+    /// [idealized connection](ServiceProfile::connection).
+    pub connection: Option<ClientConnection>,
     /// The renewal interval, or `None` for the default of the service's standard client.
     pub interval: Option<Duration>,
     /// The renewal deadline: how long a holder keeps retrying, measured from the start of the first
@@ -163,6 +163,11 @@ impl Setup {
         self.service.profile()
     }
 
+    /// Returns the configured connection, or else the service's idealized one.
+    pub fn client_connection(&self) -> ClientConnection {
+        self.connection.unwrap_or_else(|| self.profile().connection)
+    }
+
     /// Iterates over the IDs of the clients in the run.
     pub fn client_ids(&self) -> impl Iterator<Item = ClientId> + use<> {
         ClientId::first(self.clients.count().into())
@@ -257,7 +262,7 @@ impl Setup {
 
     /// Returns whether the clients' library checks the local lease deadline each time it tries to renew.
     pub fn checks_expiry_at_renewal(&self) -> bool {
-        self.has_renewals() && self.client_rules.keys().renewal_retry == RenewalRetry::UntilExpiry
+        self.has_renewals() && self.client_connection().renewal_retry == RenewalRetry::UntilExpiry
     }
 
     /// Returns whether `fault` is possible for this service and its target is part of the run.
@@ -303,7 +308,7 @@ impl Setup {
 
     /// Returns how long a client waits for a renewal reply before it retries.
     pub fn renewal_timeout(&self) -> Duration {
-        reply_timeout(self.max_latency())
+        resend_interval(self.max_latency())
     }
 
     /// Returns the shortest and the longest time between two polls of a waiter. Both are zero if
@@ -328,10 +333,9 @@ impl Setup {
     /// longer than a real client would.
     pub fn exceeded_request_timeout(&self) -> Option<Duration> {
         let timeout = match self.profile().protocol {
-            Protocol::Keys(rules) => {
-                self.client_rules.keys().request_timeout.unwrap_or(rules.request_timeout)
+            Protocol::Keys(_) | Protocol::Record(_) => {
+                self.lock_options(ClientId::A).request_timeout
             }
-            Protocol::Record(_) => self.lock_options(ClientId::A).request_timeout,
             Protocol::Sessions(_) | Protocol::Connection(_) => return None,
         };
         let fastest_reply = self.latency * 2;
@@ -415,9 +419,9 @@ impl Setup {
         // A library that closes a silent connection renews only once it has reconnected.
         if let Some(timeout) = rules.disconnect_timeout
             && can_elapse(timeout)
-            && let ConnectionPolicy::Close { max_backoff } = rules.on_leader_loss
+            && rules.on_leader_loss == ConnectionPolicy::Close
         {
-            let backoff = self.client_rules.sessions().reconnect_delay + max_backoff;
+            let backoff = self.client_connection().reconnect.longest();
             send_gap = send_gap.max(due(timeout, round_trip) + backoff);
         }
         send_gap + self.jitter > lease + rules.grace_period
@@ -487,6 +491,7 @@ impl Setup {
     pub(super) fn lock_options(&self, id: ClientId) -> LockOptions {
         let workload = self.workload.kind();
         let rules = self.client_rules.sessions();
+        let connection = self.client_connection();
         let deadline = self.renewal_deadline().unwrap_or_default();
         // The client still waits for the reply to its last attempt.
         let last_reply =
@@ -508,9 +513,10 @@ impl Setup {
                 ReleaseTimeout::After(timeout) => Some(timeout),
                 ReleaseTimeout::RenewalDeadline => self.deadline,
             },
-            request_timeout: RecordRules::request_timeout(deadline),
+            request_timeout: connection.request_timeout.for_deadline(deadline),
             max_latency: self.max_latency(),
             client_rules: self.client_rules,
+            connection,
         }
     }
 }

@@ -3,7 +3,7 @@
 use super::budget::StepBudget;
 use super::outcome::{Outcome, RunEnd, RunEndReason};
 use super::outcome_tracker::OutcomeTracker;
-use super::protocol::{ClientRules, LockOptions, Protocol, RenewalRetry};
+use super::protocol::{ClientConnection, ClientRules, LockOptions, RenewalRetry};
 use super::setup::{AbortPolicy, ClientSetup, Setup};
 use super::time::{Duration, Time};
 use super::world::World;
@@ -16,20 +16,15 @@ impl World {
         let mut setup =
             setup.map_clients(|_, client| ClientSetup { checks_lease: false, abort, ..client });
         setup.renewal_abort = setup.renewal_abort.min(abort);
-        match &mut setup.client_rules {
-            ClientRules::Sessions(rules) => rules.suspends_leadership = false,
-            ClientRules::Keys(rules) if rules.renewal_retry == RenewalRetry::UntilExpiry => {
-                rules.renewal_retry = RenewalRetry::OnTimeout
-            }
-            ClientRules::Keys(_) | ClientRules::Standard => {}
+        if let ClientRules::Sessions(rules) = &mut setup.client_rules {
+            rules.suspends_leadership = false;
         }
-        let mut profile = setup.profile();
-        if let Protocol::Sessions(rules) = &mut profile.protocol {
-            rules.error_retry_window = None;
+        let mut connection = ClientConnection { watch_retry: None, ..setup.client_connection() };
+        if connection.renewal_retry == RenewalRetry::UntilExpiry {
+            connection.renewal_retry = RenewalRetry::OnTimeout;
         }
-        World::with_rules(setup, profile, |options| LockOptions {
-            renewal_deadline: Some(Duration::FOREVER),
-            ..options
+        World::with_rules(setup.with_connection(connection), setup.profile(), |options| {
+            LockOptions { renewal_deadline: Some(Duration::FOREVER), ..options }
         })
     }
 

@@ -45,6 +45,8 @@ use crate::counter::counters;
 struct RunConfig {
     setup: Setup,
     profile: ServiceProfile,
+    /// The lock options of client A.
+    options: LockOptions,
     /// The cached result of [`Setup::can_expire_without_fault`].
     can_expire_without_fault: bool,
     /// Whether [`Setup::validate`] fails.
@@ -103,6 +105,7 @@ impl World {
             config: Arc::new(RunConfig {
                 setup,
                 profile,
+                options,
                 can_expire_without_fault: setup.can_expire_without_fault(),
                 is_invalid: setup.validate().is_err(),
             }),
@@ -113,7 +116,7 @@ impl World {
                 profile.lease().unwrap_or_default() + cycle_time,
                 setup.last_start(),
             ),
-            network: Network::new(setup.latency, setup.jitter, setup.transport),
+            network: Network::new(setup.latency, setup.jitter, options.connection.transport),
             random: Random::new(setup.seed, setup.backoff),
             service: LockService::new(profile.protocol, profile.servers, clients, &options, hold),
             storage: Storage::new(setup.check),
@@ -336,6 +339,7 @@ impl World {
     ) -> T {
         let mut context = Context {
             now: self.now,
+            options: &self.config.options,
             network: &mut self.network,
             random: &mut self.random,
             event_queue: &mut self.event_queue,

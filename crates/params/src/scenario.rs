@@ -6,7 +6,7 @@
 
 mod table;
 
-use locksim_model::protocol::{ClientRules, Protocol, Transport};
+use locksim_model::protocol::{ClientRules, Protocol};
 use locksim_model::{
     AbortPolicy, Backoff, ClientId, ClientSetup, Clients, Duration, FaultList, JobTrigger,
     ReleasePolicy, RenewalPolicy, Setup, StorageCheck, StorageCheckKind, Time, Workload,
@@ -121,7 +121,7 @@ impl Params {
             check: self.storage_check(),
             clients: Clients::up_to(last_client, |id| self.client_setup(id)),
             client_rules: ClientRules::Standard,
-            transport: Transport::Ideal,
+            connection: None,
             interval,
             deadline,
             renewal_abort: if deadline.is_some() {

@@ -5,7 +5,7 @@
 
 use locksim_model::engine::StepBudget;
 use locksim_model::event::SkipReason;
-use locksim_model::protocol::Transport;
+use locksim_model::protocol::{ClientConnection, Transport};
 use locksim_model::{
     ClientId, Duration, Event, EventKind, Extent, Fault, FaultKind, Outcome, OutcomeClass, Service,
     ServiceKind, Setup, Start, Target, Time,
@@ -129,8 +129,11 @@ fn with_http2(run: &Run) -> Option<Setup> {
     {
         return None;
     }
-    let transport = Transport::LongLived { silence_timeout: Some(HTTP2_SILENCE) };
-    Some(Setup { transport, ..*run.setup() })
+    Some(run.setup().with_connection(ClientConnection {
+        transport: Transport::LongLived,
+        silence_timeout: Some(HTTP2_SILENCE),
+        ..run.setup().client_connection()
+    }))
 }
 
 /// Returns the run in which the etcd member that fails is the holder's, and keeps its connection open.

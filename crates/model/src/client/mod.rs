@@ -244,8 +244,8 @@ impl Client {
     }
 
     /// Returns whether the client still waits for `message`, or for the reply to it.
-    pub fn awaits(&self, message: &Message, context: &Context) -> bool {
-        !self.has_exited() && self.protocol.awaits(message, context)
+    pub fn awaits(&self, message: &Message, now: Time) -> bool {
+        !self.has_exited() && self.protocol.awaits(message, now)
     }
 
     /// Returns the last scheduled run for which the client requested the lock.

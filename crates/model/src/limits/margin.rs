@@ -4,7 +4,7 @@
 //! delays can be worse. One function per protocol bounds the difference, and the tests check these
 //! bounds against runs with random seeds.
 
-use super::worst_case::{A, max_reconnect_delay, with_max_latency};
+use super::worst_case::{A, with_max_latency};
 use crate::protocol::{Protocol, SessionRules};
 use crate::setup::{AbortPolicy, RenewalPolicy, Setup};
 use crate::time::Duration;
@@ -56,7 +56,7 @@ impl Margins {
 fn session_margins(lock: &Setup, rules: SessionRules) -> Margins {
     let steps_down =
         lock.client_rules.sessions().suspends_leadership && lock.workload.kind().is_leader();
-    let reconnect = margin_if(!steps_down, max_reconnect_delay(lock, rules));
+    let reconnect = margin_if(!steps_down, lock.client_connection().reconnect.longest());
 
     let slowest = with_max_latency(lock);
     let confirms_session = rules.token_comes_with_grant

@@ -2,7 +2,7 @@
 
 use crate::event::{Event, EventKind};
 use crate::node::ClientId;
-use crate::protocol::{Protocol, SessionRules};
+use crate::protocol::Protocol;
 use crate::setup::Setup;
 use crate::time::{Duration, Time};
 use crate::workload::Workload;
@@ -29,30 +29,24 @@ pub(super) fn reconnects_at_random(lock: &Setup) -> bool {
     let Protocol::Sessions(rules) = lock.profile().protocol else { return false };
     let silence = (lock.renewal_interval() + lock.jitter * 2).max(lock.max_latency() * 2);
     (lock.has_renewals() || !lock.workload.kind().is_scheduled())
-        && !rules.on_leader_loss.max_reconnect_backoff().is_zero()
+        && lock.client_connection().reconnect.is_random()
         && rules.disconnect_timeout.is_some_and(|timeout| {
             timeout.deadline(Time::ZERO, Time::ZERO, lock.granted_lease()) <= Time::ZERO + silence
         })
-}
-
-/// Returns the longest wait between two attempts to reconnect.
-pub(super) fn max_reconnect_delay(lock: &Setup, rules: SessionRules) -> Duration {
-    rules.on_leader_loss.max_reconnect_backoff() + lock.client_rules.sessions().reconnect_delay
 }
 
 /// Returns whether chance decides if a holder recovers from an outage, whatever its duration, so that
 /// no safety margin covers it. Either a reconnection can take a whole lease, or jitter can change how
 /// many renewals are sent.
 pub(super) fn recovers_at_random(lock: &Setup) -> bool {
-    let Protocol::Sessions(rules) = lock.profile().protocol else { return false };
-    if !lock.has_renewals() {
+    if !matches!(lock.profile().protocol, Protocol::Sessions(_)) || !lock.has_renewals() {
         return false;
     }
 
-    let backoff = rules.on_leader_loss.max_reconnect_backoff();
+    let backoff = lock.client_connection().reconnect;
     let round_trip = lock.max_latency() * 2;
-    let reconnection = max_reconnect_delay(lock, rules) + round_trip;
-    (!backoff.is_zero() && reconnection >= lock.granted_lease())
+    let reconnection = backoff.longest() + round_trip;
+    (backoff.is_random() && reconnection >= lock.granted_lease())
         || (!lock.jitter.is_zero() && round_trip >= lock.renewal_interval())
 }
 

@@ -75,7 +75,7 @@ impl LockClient {
                 context.network.reconnect(lock.id);
                 // A mutex learns of the loss only through its new session, which is then connected.
                 if lock.options.holds_until_canceled {
-                    lock.reconnect_delay(context)
+                    lock.options.connection.reconnect.draw(context.random)
                 } else {
                     Duration::ZERO
                 }
@@ -116,10 +116,10 @@ impl LockClient {
     }
 
     /// Returns whether the library still waits for `message`, or for the reply to it.
-    pub fn awaits(&self, message: &Message, context: &Context) -> bool {
+    pub fn awaits(&self, message: &Message, now: Time) -> bool {
         match self {
-            LockClient::Sessions(lock) => lock.awaits(message, context.now),
-            LockClient::Keys(lock) => lock.awaits(message, context),
+            LockClient::Sessions(lock) => lock.awaits(message, now),
+            LockClient::Keys(lock) => lock.awaits(message, now),
             LockClient::Record(lock) => lock.awaits(message),
             // This protocol models TCP's retransmissions itself.
             LockClient::Connection(_) => false,

@@ -2,7 +2,8 @@
 
 use crate::time::Duration;
 
-/// The timing and failure handling of a client library, specific to its protocol.
+/// The timing and failure handling of a client library that are specific to its protocol. Its timeouts
+/// and retries are in a [`ClientConnection`](super::ClientConnection).
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum ClientRules {
     /// The client that the service's documentation describes, with exact timers.
@@ -30,8 +31,6 @@ pub struct SessionClientRules {
     /// The longest time by which the library sends a renewal late. The model delays every renewal
     /// by this much.
     pub renewal_delay: Duration,
-    /// The backoff before a reconnection, in addition to the service's random backoff.
-    pub reconnect_delay: Duration,
     /// How much earlier than its renewal deadline the client may send its last retry.
     pub deadline_margin: Duration,
     /// How much earlier than its renewal deadline the client may give up instead of reading a reply
@@ -68,7 +67,6 @@ impl SessionClientRules {
     /// The rules of the standard client.
     pub const STANDARD: SessionClientRules = SessionClientRules {
         renewal_delay: Duration::ZERO,
-        reconnect_delay: Duration::ZERO,
         deadline_margin: Duration::ZERO,
         late_reply_margin: None,
         takeover_delay: Duration::ZERO,
@@ -97,10 +95,8 @@ pub struct KeyClientRules {
     /// How much of the lease is left when the client renews it. With `None`, the client renews at
     /// the service's default interval.
     pub renewal_threshold: Option<Duration>,
-    /// The retry policy for a renewal that fails.
-    pub renewal_retry: RenewalRetry,
-    /// With [`RenewalRetry::UntilExpiry`], the longest time for which an unanswered retry can outlast the
-    /// lease. The model delays the report of the loss by this much.
+    /// With [`RenewalRetry::UntilExpiry`](super::RenewalRetry::UntilExpiry), the longest time for which
+    /// an unanswered retry can outlast the lease. The model delays the report of the loss by this much.
     pub last_retry_overrun: Duration,
     /// The longest time that the client takes to send an overdue renewal after it resumes from a
     /// pause.
@@ -111,10 +107,6 @@ pub struct KeyClientRules {
     /// The longest time by which each of a waiter's attempts comes late. It is drawn once for a wait and
     /// adds up, so even a waiter without jitter can poll at any time after the lock has become free.
     pub polling_drift: Duration,
-    /// The timeout of a request. `None` means the service's default.
-    pub request_timeout: Option<Duration>,
-    /// How long the client still accepts a late grant, if that is longer than `request_timeout`.
-    pub acquire_timeout: Option<Duration>,
     /// What the client does about a key that a failed request may have left behind.
     pub cleanup: CleanupPolicy,
     /// Whether a request for the lock succeeds if the key already belongs to the same client.
@@ -124,11 +116,6 @@ pub struct KeyClientRules {
     pub checks_validity: bool,
     /// Whether a reply is ignored once the request timeout has passed, for example after a pause.
     pub ignores_late_replies: bool,
-    /// What the client does when no server replies to an attempt to acquire or release the lock.
-    pub on_error: RequestErrorPolicy,
-    /// The longest time that the client takes to reconnect after no server has replied to an
-    /// attempt to acquire the lock. Attempts fail in the meantime.
-    pub reconnect_delay: Duration,
     /// Whether a waiter sleeps until it is notified of a release or the lease that it last saw has
     /// expired, instead of polling.
     pub subscribes_to_release: bool,
@@ -146,19 +133,14 @@ impl KeyClientRules {
     pub const STANDARD: KeyClientRules = KeyClientRules {
         renewal_delay: Duration::ZERO,
         renewal_threshold: None,
-        renewal_retry: RenewalRetry::OnTimeout,
         last_retry_overrun: Duration::ZERO,
         resume_delay: Duration::ZERO,
         retry_jitter: None,
         polling_drift: Duration::ZERO,
-        request_timeout: None,
-        acquire_timeout: None,
         cleanup: CleanupPolicy::Background,
         is_reentrant: false,
         checks_validity: true,
         ignores_late_replies: false,
-        on_error: RequestErrorPolicy::LikeDenial,
-        reconnect_delay: Duration::ZERO,
         subscribes_to_release: false,
         reports_expiry: true,
         awaits_all_servers: true,
@@ -176,38 +158,6 @@ pub enum CleanupPolicy {
     Background,
     /// The client deletes the key, and waits for the replies before its next attempt.
     Blocking,
-}
-
-/// What a client does when no server replies to its attempt to acquire or release the lock.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum RequestErrorPolicy {
-    /// The client continues as if another client held the lock.
-    LikeDenial,
-    /// The library retries for a random time, and then throws an exception. The exception ends a
-    /// scheduled run or a wait with a time limit. Any other waiter calls the library again.
-    Throws {
-        /// The shortest time for which the library retries.
-        min_retry_time: Duration,
-        /// The longest time for which the library retries.
-        max_retry_time: Duration,
-    },
-}
-
-/// When a client retries a renewal that got an error or no reply. If the service denies the renewal,
-/// the lock is lost, and only [`RenewalRetry::UntilExpiry`] tries again.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum RenewalRetry {
-    /// The client retries as soon as the request has timed out.
-    OnTimeout,
-    /// The client retries this long after it sent the request.
-    After(Duration),
-    /// The client retries after the renewal interval or this duration, whichever is longer.
-    NextInterval(Duration),
-    /// The client retries any failure, even a denial. It reports the loss only when its lease has
-    /// expired before the next try, so a try that hangs delays the report beyond the expiry.
-    UntilExpiry,
-    /// The client stops renewing, and does not notify the application.
-    Never,
 }
 
 impl ClientRules {
@@ -248,8 +198,7 @@ impl ClientRules {
 
     /// Returns the best case of these rules, with the shortest possible retry and takeover delays.
     /// By default, the rules describe the worst case.
-    #[must_use]
-    pub fn best_case(mut self) -> ClientRules {
+    pub(crate) fn best_case(mut self) -> ClientRules {
         match &mut self {
             ClientRules::Standard => {}
             ClientRules::Sessions(rules) => {
@@ -262,12 +211,6 @@ impl ClientRules {
             ClientRules::Keys(rules) => {
                 rules.resume_delay = Duration::ZERO;
                 rules.last_retry_overrun = Duration::ZERO;
-                // Quick retries stand for a hung request that is answered as soon as the service recovers.
-                rules.acquire_timeout = None;
-                if let RenewalRetry::After(_) | RenewalRetry::NextInterval(_) = rules.renewal_retry
-                {
-                    rules.renewal_retry = RenewalRetry::OnTimeout;
-                }
             }
         }
         self

@@ -5,6 +5,7 @@
 //! (`connection`).
 
 mod client;
+mod client_connection;
 mod client_rules;
 mod connection;
 mod keys;
@@ -15,15 +16,15 @@ mod server;
 mod sessions;
 
 pub(crate) use client::LockClient;
-pub use client_rules::{
-    CleanupPolicy, ClientRules, KeyClientRules, ReleaseTimeout, RenewalRetry, RequestErrorPolicy,
-    SessionClientRules,
+pub use client_connection::{
+    ClientConnection, ReconnectBackoff, RenewalRetry, RequestErrorPolicy, RequestTimeout, Transport,
 };
-pub(crate) use options::{LockEvent, LockOptions, reply_timeout, round_trip_timeout};
+pub use client_rules::{
+    CleanupPolicy, ClientRules, KeyClientRules, ReleaseTimeout, SessionClientRules,
+};
+pub(crate) use options::{LockEvent, LockOptions, resend_interval, round_trip_timeout};
 pub use rules::{
     ConnectionPolicy, ConnectionRules, KeyRules, PollingPolicy, Protocol, RecordRules, ReleaseMode,
     RenewMode, SessionRules, SilenceTimeout, TimeoutOrigin,
 };
 pub(crate) use server::LockService;
-
-pub use crate::network::Transport;

@@ -1,5 +1,6 @@
 //! The interface between an application and its lock library: options and events.
 
+use super::client_connection::ClientConnection;
 use super::client_rules::ClientRules;
 use crate::context::Context;
 use crate::counter::counters;
@@ -8,8 +9,8 @@ use crate::event_queue::Timer;
 use crate::node::{ClientId, LockValue, Token};
 use crate::time::{Duration, Time};
 
-/// The default time that a client waits for a reply before it resends the request.
-pub const REPLY_TIMEOUT: Duration = Duration::from_millis(500);
+/// The time between two sends of a request, by a loop that retries promptly or by TCP.
+pub const RESEND_INTERVAL: Duration = Duration::from_millis(500);
 
 /// The options with which an application uses its lock.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -34,18 +35,26 @@ pub struct LockOptions {
     pub late_reply_grace: Option<Duration>,
     /// How long the client tries to release the lock, if there is a limit.
     pub release_timeout: Option<Duration>,
-    /// How long the client waits for a request that reached the server but has stalled there. It
-    /// applies only to protocols that can tell such a request from a lost one.
+    /// The [request timeout](ClientConnection::request_timeout) with this client's renewal deadline.
     pub request_timeout: Duration,
     /// The maximum one-way message latency in the absence of faults.
     pub max_latency: Duration,
     /// How the client library deviates from the standard client.
     pub client_rules: ClientRules,
+    /// How the client connects to the service.
+    pub connection: ClientConnection,
 }
 
-/// Returns how long a client waits for a reply: [`REPLY_TIMEOUT`], or longer on a slow network.
-pub fn reply_timeout(max_latency: Duration) -> Duration {
-    REPLY_TIMEOUT.max(round_trip_timeout(max_latency))
+impl LockOptions {
+    /// Returns how long the client waits for a reply: its request timeout, or longer on a slow network.
+    pub fn reply_timeout(&self) -> Duration {
+        self.request_timeout.max(round_trip_timeout(self.max_latency))
+    }
+}
+
+/// Returns the [`RESEND_INTERVAL`], or a longer time on a slow network.
+pub fn resend_interval(max_latency: Duration) -> Duration {
+    RESEND_INTERVAL.max(round_trip_timeout(max_latency))
 }
 
 /// Returns the shortest timeout that lets a round trip complete: 2.5 times the one-way latency.

@@ -78,9 +78,6 @@ pub struct SessionRules {
     pub disconnect_timeout: Option<SilenceTimeout>,
     /// How long the client library waits for a reply before it assumes that the session is lost.
     pub session_loss_timeout: SilenceTimeout,
-    /// How long a holder retries after an error before it treats the lock as lost. With `None`, an
-    /// error is handled like a missing reply.
-    pub error_retry_window: Option<Duration>,
 }
 
 impl SessionRules {
@@ -106,21 +103,8 @@ pub enum ConnectionPolicy {
     /// Connections stay open, and the next leader handles the pending requests.
     KeepOpen,
     /// Servers without a leader close their connections. A client whose connection is closed or has
-    /// timed out reconnects after a random backoff.
-    Close {
-        /// The upper bound of the backoff.
-        max_backoff: Duration,
-    },
-}
-
-impl ConnectionPolicy {
-    /// Returns the longest backoff before a client reconnects.
-    pub fn max_reconnect_backoff(self) -> Duration {
-        match self {
-            ConnectionPolicy::KeepOpen => Duration::ZERO,
-            ConnectionPolicy::Close { max_backoff } => max_backoff,
-        }
-    }
+    /// timed out reconnects after its backoff.
+    Close,
 }
 
 /// A client-side timeout that fires when the service stops replying.
@@ -165,8 +149,6 @@ pub struct KeyRules {
     pub clock_resolution: Duration,
     /// The time that a client subtracts from its lease to allow for clock drift.
     pub drift_allowance: Duration,
-    /// How long a client waits for a server's reply. The timeout is extended on a slow network.
-    pub request_timeout: Duration,
     /// Whether a client retries a release until every server has replied.
     pub retries_release: bool,
     /// Whether each new holder increments a counter to obtain a fencing token.
@@ -234,11 +216,6 @@ pub struct RecordRules {
 }
 
 impl RecordRules {
-    /// Returns the timeout of a stalled request, given the client's renewal deadline.
-    pub fn request_timeout(deadline: Duration) -> Duration {
-        (deadline / 2).max(Duration::from_secs(1))
-    }
-
     /// Returns the maximum jitter that a waiter adds to `interval` between attempts.
     pub fn max_jitter(interval: Duration) -> Duration {
         interval * 6 / 5

@@ -1,7 +1,9 @@
 //! Chubby's options and rules.
 
 use super::profile::{FailoverMode, LeaseClock, RenewalInterval, ServiceProfile};
-use crate::protocol::{ConnectionPolicy, Protocol, SessionRules, SilenceTimeout, TimeoutOrigin};
+use crate::protocol::{
+    ClientConnection, ConnectionPolicy, Protocol, SessionRules, SilenceTimeout, TimeoutOrigin,
+};
 use crate::time::Duration;
 
 /// How long a client whose local lease has expired waits for a master before it declares its
@@ -65,10 +67,10 @@ impl Chubby {
                 watch_outlives_session: false,
                 rechecks_ownership: true,
                 on_leader_loss: ConnectionPolicy::KeepOpen,
-                error_retry_window: None,
                 disconnect_timeout: Some(silence(Duration::ZERO)),
                 session_loss_timeout: silence(GRACE_PERIOD),
             }),
+            connection: ClientConnection::IDEAL,
             servers: 1,
             granted_lease: self.lease,
             lease_clock: LeaseClock::Monotonic,

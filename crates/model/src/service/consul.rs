@@ -1,7 +1,9 @@
 //! Consul's options and rules.
 
 use super::profile::{FailoverMode, LeaseClock, RenewalInterval, ServiceProfile};
-use crate::protocol::{ConnectionPolicy, Protocol, SessionRules, SilenceTimeout, TimeoutOrigin};
+use crate::protocol::{
+    ClientConnection, ConnectionPolicy, Protocol, SessionRules, SilenceTimeout, TimeoutOrigin,
+};
 use crate::time::Duration;
 
 const DEFAULT_LOCK_DELAY: Duration = Duration::from_secs(15);
@@ -60,7 +62,6 @@ impl Consul {
                 watch_outlives_session: false,
                 rechecks_ownership: true,
                 on_leader_loss: ConnectionPolicy::KeepOpen,
-                error_retry_window: Some(MONITOR_RETRY_WINDOW),
                 disconnect_timeout: None,
                 session_loss_timeout: SilenceTimeout {
                     origin: TimeoutOrigin::ReplyReceived,
@@ -69,6 +70,10 @@ impl Consul {
                     check_interval: Duration::ZERO,
                 },
             }),
+            connection: ClientConnection {
+                watch_retry: Some(MONITOR_RETRY_WINDOW),
+                ..ClientConnection::IDEAL
+            },
             servers: 1,
             granted_lease,
             lease_clock: LeaseClock::Monotonic,

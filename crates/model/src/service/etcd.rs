@@ -1,7 +1,9 @@
 //! etcd's options and rules.
 
 use super::profile::{FailoverMode, LeaseClock, RenewalInterval, ServiceProfile};
-use crate::protocol::{ConnectionPolicy, Protocol, SessionRules, SilenceTimeout, TimeoutOrigin};
+use crate::protocol::{
+    ClientConnection, ConnectionPolicy, Protocol, SessionRules, SilenceTimeout, TimeoutOrigin,
+};
 use crate::time::Duration;
 
 const EXPIRY_SCAN_INTERVAL: Duration = Duration::from_millis(500);
@@ -69,7 +71,6 @@ impl Etcd {
                 watch_outlives_session: true,
                 rechecks_ownership: self.recheck,
                 on_leader_loss: ConnectionPolicy::KeepOpen,
-                error_retry_window: None,
                 disconnect_timeout: None,
                 session_loss_timeout: SilenceTimeout {
                     origin: TimeoutOrigin::ReplyReceived,
@@ -78,6 +79,7 @@ impl Etcd {
                     check_interval: DEADLINE_CHECK_INTERVAL,
                 },
             }),
+            connection: ClientConnection::IDEAL,
             servers: 1,
             granted_lease: self.lease.round_up(Duration::from_secs(1)).max(MIN_LEASE_TTL),
             lease_clock: LeaseClock::Monotonic,

@@ -1,7 +1,7 @@
 //! The options and rules of Kubernetes leader election.
 
 use super::profile::{FailoverMode, LeaseClock, RenewalInterval, ServiceProfile};
-use crate::protocol::{Protocol, RecordRules, ReleaseMode};
+use crate::protocol::{ClientConnection, Protocol, RecordRules, ReleaseMode, RequestTimeout};
 use crate::time::Duration;
 
 /// Kubernetes: a Lease object, as used by client-go's leader election.
@@ -46,6 +46,10 @@ impl Kubernetes {
         let granted_lease = Duration::from_secs((self.lease.as_millis() / 1_000).max(1));
         ServiceProfile {
             protocol: Protocol::Record(RecordRules { release: self.release }),
+            connection: ClientConnection {
+                request_timeout: RequestTimeout::HalfDeadline,
+                ..ClientConnection::IDEAL
+            },
             servers: 1,
             granted_lease,
             lease_clock: LeaseClock::Monotonic,

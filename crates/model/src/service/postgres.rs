@@ -1,11 +1,13 @@
 //! PostgreSQL's options and rules.
 
 use super::profile::{FailoverMode, LeaseClock, RenewalInterval, ServiceProfile};
-use crate::protocol::{ConnectionRules, Protocol};
+use crate::protocol::{ClientConnection, ConnectionRules, Protocol, ReconnectBackoff};
 use crate::time::Duration;
 
 const CHECK_INTERVAL: Duration = Duration::from_secs(5);
 const CHECK_DEADLINE: Duration = Duration::from_secs(10);
+/// How long a waiter takes to reconnect after its session has ended.
+const RECONNECT_DELAY: Duration = Duration::from_millis(100);
 
 /// PostgreSQL: an advisory lock.
 ///
@@ -50,6 +52,10 @@ impl Postgres {
                 keepalive: self.keepalive,
                 is_pooled,
             }),
+            connection: ClientConnection {
+                reconnect: ReconnectBackoff::uniform(RECONNECT_DELAY..=RECONNECT_DELAY),
+                ..ClientConnection::IDEAL
+            },
             servers: 1,
             granted_lease: Duration::FOREVER,
             lease_clock: LeaseClock::Monotonic,

@@ -3,7 +3,7 @@
 //! The fields have no defaults, so the compiler requires a new service to specify every one.
 
 use crate::clock::Ppm;
-use crate::protocol::Protocol;
+use crate::protocol::{ClientConnection, Protocol};
 use crate::time::Duration;
 
 /// The rules of a lock service for one run.
@@ -14,6 +14,8 @@ use crate::time::Duration;
 pub struct ServiceProfile {
     /// The protocol between clients and servers.
     pub protocol: Protocol,
+    /// The idealized connection of a client that uses no particular library.
+    pub connection: ClientConnection,
     /// The number of servers that a client contacts.
     pub servers: u8,
     /// The lease that the service grants, which may be longer or shorter than requested.

@@ -1,7 +1,9 @@
 //! Redis's options and rules.
 
 use super::profile::{FailoverMode, LeaseClock, RenewalInterval, ServiceProfile};
-use crate::protocol::{KeyRules, PollingPolicy, Protocol, ReleaseMode, RenewMode};
+use crate::protocol::{
+    ClientConnection, KeyRules, PollingPolicy, Protocol, ReleaseMode, RenewMode,
+};
 use crate::time::Duration;
 
 /// Redis: a key with a TTL on a single server.
@@ -66,7 +68,6 @@ impl Redis {
             protocol: Protocol::Keys(KeyRules {
                 clock_resolution: Duration::from_millis(1),
                 drift_allowance: Duration::ZERO,
-                request_timeout: Duration::from_millis(500),
                 retries_release: true,
                 issues_tokens,
                 release: self.release,
@@ -78,6 +79,7 @@ impl Redis {
                 polling: self.polling,
                 is_once_per_period: self.is_once_per_period,
             }),
+            connection: ClientConnection::IDEAL,
             servers: 1,
             granted_lease: match self.lease.finite() {
                 Some(lease) => Duration::from_millis(lease.as_millis()),

@@ -2,7 +2,9 @@
 
 use super::profile::{FailoverMode, LeaseClock, RenewalInterval, ServiceProfile};
 use crate::node::ServerId;
-use crate::protocol::{KeyRules, PollingPolicy, Protocol, ReleaseMode, RenewMode};
+use crate::protocol::{
+    ClientConnection, KeyRules, PollingPolicy, Protocol, ReleaseMode, RenewMode, RequestTimeout,
+};
 use crate::time::Duration;
 
 /// Redlock: a lock on a majority of independent Redis servers.
@@ -42,7 +44,6 @@ impl Redlock {
             protocol: Protocol::Keys(KeyRules {
                 clock_resolution: Duration::from_millis(1),
                 drift_allowance: granted_lease / 100 + Duration::from_millis(2),
-                request_timeout: Duration::from_millis(50),
                 // A key that is not deleted eventually expires.
                 retries_release: false,
                 issues_tokens: false,
@@ -55,6 +56,10 @@ impl Redlock {
                 polling: self.polling,
                 is_once_per_period: self.is_once_per_period,
             }),
+            connection: ClientConnection {
+                request_timeout: RequestTimeout::After(Duration::from_millis(50)),
+                ..ClientConnection::IDEAL
+            },
             servers: self.nodes.clamp(1, ServerId::MAX),
             granted_lease,
             lease_clock: LeaseClock::Wall,

@@ -1,7 +1,9 @@
 //! ShedLock's options and rules.
 
 use super::profile::{FailoverMode, LeaseClock, RenewalInterval, ServiceProfile};
-use crate::protocol::{KeyRules, PollingPolicy, Protocol, ReleaseMode, RenewMode};
+use crate::protocol::{
+    ClientConnection, KeyRules, PollingPolicy, Protocol, ReleaseMode, RenewMode,
+};
 use crate::time::Duration;
 
 /// ShedLock: a row with an expiry time in an SQL database.
@@ -48,7 +50,6 @@ impl ShedLock {
             protocol: Protocol::Keys(KeyRules {
                 clock_resolution: Duration::from_millis(1),
                 drift_allowance: Duration::ZERO,
-                request_timeout: Duration::from_millis(500),
                 retries_release: false,
                 issues_tokens: false,
                 release: self.release,
@@ -60,6 +61,7 @@ impl ShedLock {
                 polling: self.polling,
                 is_once_per_period: false,
             }),
+            connection: ClientConnection::IDEAL,
             servers: 1,
             granted_lease: Duration::from_millis(self.lease.as_millis()),
             lease_clock: LeaseClock::Wall,

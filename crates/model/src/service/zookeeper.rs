@@ -1,7 +1,10 @@
 //! ZooKeeper's options and rules.
 
 use super::profile::{FailoverMode, LeaseClock, RenewalInterval, ServiceProfile};
-use crate::protocol::{ConnectionPolicy, Protocol, SessionRules, SilenceTimeout, TimeoutOrigin};
+use crate::protocol::{
+    ClientConnection, ConnectionPolicy, Protocol, ReconnectBackoff, SessionRules, SilenceTimeout,
+    TimeoutOrigin,
+};
 use crate::time::Duration;
 
 const MAX_RECONNECT_BACKOFF: Duration = Duration::from_secs(1);
@@ -72,11 +75,14 @@ impl ZooKeeper {
                 waiters_race: false,
                 watch_outlives_session: false,
                 rechecks_ownership: true,
-                on_leader_loss: ConnectionPolicy::Close { max_backoff: MAX_RECONNECT_BACKOFF },
-                error_retry_window: None,
+                on_leader_loss: ConnectionPolicy::Close,
                 disconnect_timeout: Some(silence(2)),
                 session_loss_timeout: silence(4),
             }),
+            connection: ClientConnection {
+                reconnect: ReconnectBackoff::uniform(Duration::ZERO..=MAX_RECONNECT_BACKOFF),
+                ..ClientConnection::IDEAL
+            },
             servers: 1,
             granted_lease: self
                 .lease

@@ -2,9 +2,8 @@
 
 use super::{AbortPolicy, ClientSetup, Clients, RenewalPolicy, Setup};
 use crate::fault::FaultList;
-use crate::network::Transport;
 use crate::node::ClientId;
-use crate::protocol::ClientRules;
+use crate::protocol::{ClientConnection, ClientRules};
 use crate::random::Backoff;
 use crate::service::Service;
 use crate::storage::StorageCheck;
@@ -47,7 +46,7 @@ impl Setup {
                 abort: AbortPolicy::Never,
             }),
             client_rules: ClientRules::Standard,
-            transport: Transport::Ideal,
+            connection: None,
             interval: None,
             deadline: None,
             renewal_abort: AbortPolicy::Never,
@@ -67,6 +66,20 @@ impl Setup {
     #[must_use]
     pub fn with_faults(self, faults: impl Into<FaultList>) -> Setup {
         Setup { faults: faults.into(), ..self }
+    }
+
+    /// Returns the setup with clients that connect through `connection`.
+    #[must_use]
+    pub fn with_connection(self, connection: ClientConnection) -> Setup {
+        Setup { connection: Some(connection), ..self }
+    }
+
+    /// Returns the setup with the shortest retry and takeover delays that its client library can have.
+    /// By default, a setup describes the longest.
+    #[must_use]
+    pub fn with_best_case_timing(self) -> Setup {
+        let connection = self.connection.map(ClientConnection::best_case);
+        Setup { client_rules: self.client_rules.best_case(), connection, ..self }
     }
 
     /// Returns the setup with every client's work duration set to `work`.

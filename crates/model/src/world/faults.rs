@@ -121,7 +121,7 @@ impl Actors<'_> {
                         self.retry_writes(context);
                     }
                     let client = self.client(id);
-                    context.retransmit(&|message, context| client.awaits(message, context));
+                    context.retransmit(&|message, now| client.awaits(message, now));
                 }
             }
             (FaultKind::MessageLoss, Target::Message(id, _)) => context.network.reconnect(id),

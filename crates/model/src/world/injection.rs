@@ -232,7 +232,7 @@ impl World {
             // A clock jump can expire the lease just before a write arrives, which makes that write
             // late. A transaction reads the clock when it is sent, which involves only its client.
             (FaultMechanism::Clock, Target::Server(_))
-                if self.setup().slew.is_none() && !self.setup().transport.has_transactions() =>
+                if self.setup().slew.is_none() && !self.network.transport().has_transactions() =>
             {
                 previous_unless(previous.service || previous.storage)
             }

@@ -97,9 +97,8 @@ fn disruption_is_tolerated_up_to_its_limit_and_not_beyond_the_margin() {
             limits.push(limit);
             let Some(limit) = limit.finite() else { continue };
             let margin = match lock.profile().protocol {
-                Protocol::Sessions(rules) if disruption != Disruption::Pause => {
-                    let backoff = rules.on_leader_loss.max_reconnect_backoff()
-                        + lock.client_rules.sessions().reconnect_delay;
+                Protocol::Sessions(_) if disruption != Disruption::Pause => {
+                    let backoff = lock.client_connection().reconnect.longest();
                     let awaits_error =
                         !backoff.is_zero() && disruption == Disruption::Outage(OutageMode::Refuse);
                     if awaits_error { backoff + lock.latency * 2 } else { backoff }

@@ -134,8 +134,8 @@ fn library_keeps_every_stated_value_of_a_run() {
         // Patroni replaces invalid values, and the summary says so.
         let adjusted = run.params().adjusted().resolve();
         let (own, stated) = (*run.setup(), adjusted.setup_without_library());
-        let Setup { client_rules, transport, renewal_abort, .. } = own;
-        let expected = Setup { client_rules, transport, renewal_abort, ..stated }
+        let Setup { client_rules, connection, renewal_abort, .. } = own;
+        let expected = Setup { client_rules, connection, renewal_abort, ..stated }
             .map_clients(|id, client| ClientSetup { abort: own.clients[id].abort, ..client });
         assert_eq!(own, expected, "{}", run.print());
     }

@@ -10,13 +10,11 @@ use crate::event_queue::Timer;
 use crate::fact::{AbandonReason, Fact};
 use crate::message::{Message, Reply, Request};
 use crate::node::{ClientId, LockValue, Node, ServerId};
-use crate::protocol::options::{LockEvent, LockOptions, RenewalDeadline, reply_timeout};
+use crate::protocol::options::{LockEvent, LockOptions, RenewalDeadline, resend_interval};
 use crate::time::{Duration, Time};
 
 /// The maximum retransmission timeout on Linux (`TCP_RTO_MAX`).
 const MAX_BACKOFF: Duration = Duration::from_secs(120);
-/// How long a waiter takes to reconnect after its session has ended.
-const RECONNECT_DELAY: Duration = Duration::from_millis(100);
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 enum ConnectionState {
@@ -171,7 +169,8 @@ impl ConnectionLock {
             }
             (ConnectionState::Locking, Reply::Lost) => {
                 self.enter_state(ConnectionState::Reconnecting, now);
-                self.send_after(RECONNECT_DELAY, context);
+                let backoff = self.options.connection.reconnect.draw(context.random);
+                self.send_after(backoff, context);
                 None
             }
             (ConnectionState::Holding, Reply::Renewed { .. }) => {
@@ -221,7 +220,7 @@ impl ConnectionLock {
             ConnectionState::Closing => Request::Close,
         };
         self.is_refused = false;
-        self.send_after(reply_timeout(self.options.max_latency).max(backoff), context);
+        self.send_after(resend_interval(self.options.max_latency).max(backoff), context);
         let message = Message::Request { request, sent_at: self.connected_at };
         context.send(Node::Client(self.id), Node::Server(ServerId::FIRST), message);
     }

@@ -13,10 +13,9 @@ use crate::event_queue::Timer;
 use crate::fact::{AbandonReason, Fact};
 use crate::message::{Message, Reply, Request};
 use crate::node::{ClientId, LockValue, Node, Period, ServerId, Token};
-use crate::protocol::client_rules::{CleanupPolicy, RenewalRetry, RequestErrorPolicy};
-use crate::protocol::options::{
-    LockEvent, LockOptions, RenewalDeadline, reply_timeout, round_trip_timeout,
-};
+use crate::protocol::client_connection::{RenewalRetry, RequestErrorPolicy};
+use crate::protocol::client_rules::CleanupPolicy;
+use crate::protocol::options::{LockEvent, LockOptions, RenewalDeadline, resend_interval};
 use crate::protocol::rules::KeyRules;
 use crate::time::{Duration, Time};
 
@@ -86,7 +85,6 @@ impl KeyLock {
     pub fn new(id: ClientId, rules: KeyRules, servers: u8, options: LockOptions) -> KeyLock {
         let library = options.client_rules.keys();
         let rules = KeyRules {
-            request_timeout: library.request_timeout.unwrap_or(rules.request_timeout),
             retries_release: rules.retries_release
                 && library.cleanup != CleanupPolicy::LeaveToExpire,
             ..rules
@@ -159,12 +157,11 @@ impl KeyLock {
 
     /// Returns whether the connection of `message` is still open. A timeout closes it, unless it is
     /// long-lived.
-    pub fn awaits(&self, message: &Message, context: &Context) -> bool {
+    pub fn awaits(&self, message: &Message, now: Time) -> bool {
         let timeout =
-            context.network.transport().silence_timeout().unwrap_or(self.rules.request_timeout);
+            self.options.connection.silence_timeout.unwrap_or(self.options.request_timeout);
         message.request_time().map_or(self.sleeps_until.is_some(), |sent_at| {
-            context.now < sent_at + timeout
-                || self.round.is_some_and(|round| round.sent_at == sent_at)
+            now < sent_at + timeout || self.round.is_some_and(|round| round.sent_at == sent_at)
         })
     }
 
@@ -345,7 +342,8 @@ impl KeyLock {
         }
 
         if replies == 0 && round.sent_at >= self.reconnect_at {
-            self.reconnect_at = context.now + context.random.backoff_up_to(library.reconnect_delay);
+            self.reconnect_at =
+                context.now + self.options.connection.reconnect.draw(context.random);
         }
 
         self.attempts_left = self.attempts_left.map(|left| left.saturating_sub(1));
@@ -369,15 +367,15 @@ impl KeyLock {
         let library = *self.options.client_rules.keys();
         let is_denied = self.is_majority(round.replied & !round.succeeded);
         if is_denied {
-            if library.renewal_retry != RenewalRetry::UntilExpiry {
+            if self.options.connection.renewal_retry != RenewalRetry::UntilExpiry {
                 self.deadline.clear();
                 return Some(LockEvent::Lost { assumed: false });
             }
             context.report(Fact::DenialIgnored(self.id));
         }
-        let delay = match library.renewal_retry {
+        let delay = match self.options.connection.renewal_retry {
             RenewalRetry::OnTimeout | RenewalRetry::UntilExpiry => {
-                reply_timeout(self.options.max_latency)
+                resend_interval(self.options.max_latency)
             }
             RenewalRetry::After(delay) => delay,
             RenewalRetry::NextInterval(min_delay) => min_delay.max(self.options.renewal_interval),
@@ -454,7 +452,7 @@ impl KeyLock {
     /// Returns when the library throws an exception, if no server replied in `round` and the
     /// library treats that as an error.
     fn error_deadline_after(&mut self, round: Round, context: &mut Context) -> Option<Time> {
-        match self.options.client_rules.keys().on_error {
+        match self.options.connection.on_error {
             RequestErrorPolicy::Throws { min_retry_time, max_retry_time } if round.replied == 0 => {
                 let spread = max_retry_time.saturating_sub(min_retry_time);
                 let draw = || round.sent_at + min_retry_time + context.random.backoff_up_to(spread);
@@ -465,11 +463,12 @@ impl KeyLock {
     }
 
     fn request_timeout(&self, operation: Operation) -> Duration {
-        let timeout = match self.options.client_rules.keys().acquire_timeout {
-            Some(timeout) if operation == Operation::Acquire => timeout,
-            _ => self.rules.request_timeout,
-        };
-        timeout.max(round_trip_timeout(self.options.max_latency))
+        match self.options.connection.acquire_timeout {
+            Some(timeout) if operation == Operation::Acquire => {
+                timeout.max(self.options.reply_timeout())
+            }
+            _ => self.options.reply_timeout(),
+        }
     }
 
     /// Returns the delay before the next attempt, including jitter.
@@ -487,7 +486,7 @@ impl KeyLock {
     /// lease.
     fn on_lease_granted(&mut self, sent_at: Time, clock: &ClientClock, context: &mut Context) {
         self.deadline.clear();
-        if self.options.client_rules.keys().renewal_retry == RenewalRetry::UntilExpiry {
+        if self.options.connection.renewal_retry == RenewalRetry::UntilExpiry {
             self.retries_until = Some(clock.lease_deadline(context.now, sent_at + self.validity()));
         } else if self.options.holds_until_canceled
             && self.options.renewal_deadline.is_none()

@@ -10,7 +10,7 @@ use crate::fact::{AbandonReason, Fact};
 use crate::message::{Message, Reply, Request};
 use crate::node::{ClientId, LockValue, Node, ServerId, Version};
 use crate::protocol::options::{
-    LockEvent, LockOptions, REPLY_TIMEOUT, RenewalDeadline, round_trip_timeout,
+    LockEvent, LockOptions, RESEND_INTERVAL, RenewalDeadline, round_trip_timeout,
 };
 use crate::protocol::rules::RecordRules;
 use crate::random::Backoff;
@@ -402,7 +402,7 @@ impl RecordLock {
 
     fn send(&mut self, request: Request, context: &mut Context) {
         self.await_reply(
-            REPLY_TIMEOUT
+            RESEND_INTERVAL
                 .min(self.options.renewal_interval)
                 .max(round_trip_timeout(self.options.max_latency)),
             context,

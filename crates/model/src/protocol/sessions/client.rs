@@ -7,7 +7,7 @@ use crate::event_queue::{ScheduledEvent, Timer};
 use crate::fact::{AbandonReason, Fact};
 use crate::message::{Message, Reply, Request};
 use crate::node::{ClientId, LockValue, Node, ServerId, Token};
-use crate::protocol::options::{LockEvent, LockOptions, RenewalDeadline, reply_timeout};
+use crate::protocol::options::{LockEvent, LockOptions, RenewalDeadline};
 use crate::protocol::rules::{ConnectionPolicy, SessionRules};
 use crate::time::{Duration, Time};
 
@@ -128,13 +128,13 @@ impl SessionLock {
             self.disconnect(context);
             return;
         }
-        self.retry_at = Some(context.now + reply_timeout(self.options.max_latency));
+        self.retry_at = Some(context.now + self.options.reply_timeout());
         let timer = if self.options.is_blocking {
             Timer::Acquire
         } else {
             Timer::RequestTimeout(context.now)
         };
-        context.set_timer(self.id, context.now + reply_timeout(self.options.max_latency), timer);
+        context.set_timer(self.id, context.now + self.options.reply_timeout(), timer);
         self.send(request, context);
     }
 
@@ -154,7 +154,7 @@ impl SessionLock {
         if self.reconnect_at.is_none() {
             context.set_timer(
                 self.id,
-                context.now + reply_timeout(self.options.max_latency),
+                context.now + self.options.reply_timeout(),
                 Timer::RetryRelease,
             );
             self.send(Request::Release(LockValue::default()), context);
@@ -163,7 +163,7 @@ impl SessionLock {
 
     /// Returns whether the client is still connected, and has not resent the request of `message`.
     pub fn awaits(&self, message: &Message, now: Time) -> bool {
-        let timeout = reply_timeout(self.options.max_latency);
+        let timeout = self.options.reply_timeout();
         self.reconnect_at.is_none()
             && message
                 .request_time()
@@ -394,7 +394,7 @@ impl SessionLock {
         if !is_renewing_holder {
             return self.disconnect(context);
         }
-        let Some(retry_window) = self.rules.error_retry_window else {
+        let Some(retry_window) = self.options.connection.watch_retry else {
             // The time spent reconnecting counts toward the renewal deadline.
             if self.rules.on_leader_loss != ConnectionPolicy::KeepOpen {
                 self.deadline.start(self.id, &self.options, context);
@@ -506,8 +506,7 @@ impl SessionLock {
     /// Returns whether the library has received nothing on its connection for too long. A client
     /// that resumes from a pause detects this timeout before it handles anything else.
     fn has_connection_timed_out(&self, now: Time) -> bool {
-        let closes_connections =
-            matches!(self.rules.on_leader_loss, ConnectionPolicy::Close { .. });
+        let closes_connections = self.rules.on_leader_loss == ConnectionPolicy::Close;
         let last_contact = self.last_ack_received_at.max(self.connected_at);
         let due = self
             .rules
@@ -525,16 +524,10 @@ impl SessionLock {
         if self.rules.on_leader_loss == ConnectionPolicy::KeepOpen || !self.has_session() {
             return None;
         }
-        let at = context.now + self.reconnect_delay(context);
+        let at = context.now + self.options.connection.reconnect.draw(context.random);
         self.reconnect_at = Some(at);
         context.set_timer(self.id, at, Timer::Reconnect);
         self.mark_in_doubt(context)
-    }
-
-    /// Returns the backoff before the next reconnection.
-    pub fn reconnect_delay(&self, context: &mut Context) -> Duration {
-        self.options.client_rules.sessions().reconnect_delay
-            + context.random.backoff_up_to(self.rules.on_leader_loss.max_reconnect_backoff())
     }
 
     /// Reconnects, and sends the request that the current state requires.
@@ -624,12 +617,8 @@ impl SessionLock {
             return;
         }
         self.renewal_sent_at = Some(context.now);
-        self.renew_at = Some(context.now + reply_timeout(self.options.max_latency));
-        context.set_timer(
-            self.id,
-            context.now + reply_timeout(self.options.max_latency),
-            Timer::Renew,
-        );
+        self.renew_at = Some(context.now + self.options.reply_timeout());
+        context.set_timer(self.id, context.now + self.options.reply_timeout(), Timer::Renew);
         let renewal = Request::Renew(LockValue::default());
         self.send(if self.has_orphaned_node { Request::Get } else { renewal }, context);
     }

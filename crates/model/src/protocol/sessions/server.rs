@@ -107,7 +107,7 @@ impl SessionService {
                     self.buffered_requests.push((client, request, request_sent_at));
                     MessageFate::Delayed
                 }
-                ConnectionPolicy::Close { .. } => {
+                ConnectionPolicy::Close => {
                     context.send(SERVICE_NODE, Node::Client(client), Message::ConnectionClosed);
                     MessageFate::Refused
                 }
@@ -179,7 +179,7 @@ impl SessionService {
         self.active_elections += 1;
         if self.active_elections == 1 {
             context.emit(SERVICE_NODE, EventKind::LeaderLost);
-            if let ConnectionPolicy::Close { .. } = self.rules.on_leader_loss {
+            if self.rules.on_leader_loss == ConnectionPolicy::Close {
                 self.close_connections(context);
             }
         }

@@ -5,7 +5,7 @@
 
 pub(super) mod syntax;
 
-use locksim_model::protocol::Transport;
+use locksim_model::protocol::{ClientConnection, Transport};
 use locksim_model::{AbortPolicy, Duration, ServiceKind, Setup};
 
 use super::settings::{Relation, Rule, abort_on};
@@ -35,7 +35,10 @@ impl Settings {
     }
 
     fn configure(&self, setup: &mut Setup) {
-        setup.transport = Transport::ReplacedOnTimeout;
+        setup.connection = Some(ClientConnection {
+            transport: Transport::ReplacedOnTimeout,
+            ..setup.client_connection()
+        });
         setup.service = setup.service.with_lease(self.lease_duration);
         setup.deadline = self.renew_deadline;
         setup.interval = self.retry_period;

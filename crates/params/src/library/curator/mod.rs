@@ -10,7 +10,9 @@
 
 pub(super) mod syntax;
 
-use locksim_model::protocol::{ClientRules, SessionClientRules, Transport};
+use locksim_model::protocol::{
+    ClientConnection, ClientRules, ReconnectBackoff, SessionClientRules, Transport,
+};
 use locksim_model::{AbortPolicy, ClientSetup, Duration, Service, ServiceKind, Setup};
 
 use super::settings::abort_on;
@@ -39,7 +41,11 @@ impl Settings {
     }
 
     fn configure(&self, setup: &mut Setup) {
-        setup.transport = Transport::LongLived { silence_timeout: None };
+        setup.connection = Some(ClientConnection {
+            transport: Transport::LongLived,
+            reconnect: ReconnectBackoff::uniform(Duration::from_secs(1)..=Duration::from_secs(2)),
+            ..setup.client_connection()
+        });
         if let Service::ZooKeeper(service) = &mut setup.service {
             service.lease = self.session_timeout;
             service.max_session = self.max_session_timeout;
@@ -47,7 +53,6 @@ impl Settings {
         }
         setup.client_rules = ClientRules::Sessions(SessionClientRules {
             renewal_delay: Duration::from_millis(100),
-            reconnect_delay: Duration::from_secs(1),
             suspends_leadership: true,
             times_expiry_from_disconnect: true,
             keeps_session: true,

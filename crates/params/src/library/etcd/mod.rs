@@ -11,7 +11,9 @@
 
 pub(super) mod syntax;
 
-use locksim_model::protocol::{ClientRules, ReleaseTimeout, SessionClientRules, Transport};
+use locksim_model::protocol::{
+    ClientConnection, ClientRules, ReleaseTimeout, SessionClientRules, Transport,
+};
 use locksim_model::service::Etcd;
 use locksim_model::{AbortPolicy, Duration, Service, ServiceKind, Setup};
 
@@ -37,7 +39,8 @@ impl Settings {
     }
 
     fn configure(&self, setup: &mut Setup) {
-        setup.transport = Transport::LongLived { silence_timeout: None };
+        setup.connection =
+            Some(ClientConnection { transport: Transport::LongLived, ..setup.client_connection() });
         setup.service = Service::Etcd(Etcd { lease: self.ttl, recheck: self.checks_own_key });
         setup.client_rules = ClientRules::Sessions(SessionClientRules {
             renewal_delay: Duration::from_millis(500),

@@ -7,7 +7,9 @@
 
 pub(super) mod syntax;
 
-use locksim_model::protocol::{CleanupPolicy, ClientRules, KeyClientRules, Transport};
+use locksim_model::protocol::{
+    CleanupPolicy, ClientConnection, ClientRules, KeyClientRules, Transport,
+};
 use locksim_model::{Duration, Service, ServiceKind, Setup};
 
 use super::{Field, LibraryId, LibraryNote, LibrarySpec, NoteTopic, Remedy, Renewer, Unit};
@@ -27,7 +29,10 @@ impl Settings {
     }
 
     fn configure(&self, setup: &mut Setup) {
-        setup.transport = Transport::ReplacedOnTimeout;
+        setup.connection = Some(ClientConnection {
+            transport: Transport::ReplacedOnTimeout,
+            ..setup.client_connection()
+        });
         if let Service::Redis(service) = &mut setup.service {
             service.lease = self.expires_at;
             service.is_once_per_period = self.on_one_server;

@@ -13,7 +13,8 @@
 pub(super) mod syntax;
 
 use locksim_model::protocol::{
-    CleanupPolicy, ClientRules, KeyClientRules, RenewalRetry, Transport,
+    CleanupPolicy, ClientConnection, ClientRules, KeyClientRules, RenewalRetry, RequestTimeout,
+    Transport,
 };
 use locksim_model::{AbortPolicy, Duration, Service, ServiceKind, Setup};
 
@@ -54,7 +55,12 @@ impl Settings {
     }
 
     fn configure(&self, setup: &mut Setup) {
-        setup.transport = Transport::ReplacedOnTimeout;
+        setup.connection = Some(ClientConnection {
+            transport: Transport::ReplacedOnTimeout,
+            request_timeout: RequestTimeout::After(COMMAND_TIMEOUT),
+            renewal_retry: RenewalRetry::UntilExpiry,
+            ..setup.client_connection()
+        });
         if let Service::Redlock(service) = &mut setup.service {
             service.lease = self.duration;
             service.polling.max_attempts =
@@ -76,11 +82,9 @@ impl Settings {
                 CleanupPolicy::LeaveToExpire
             },
             checks_validity: false,
-            renewal_retry: RenewalRetry::UntilExpiry,
             last_retry_overrun: if has_time_to_retry { COMMAND_TIMEOUT } else { Duration::ZERO },
             awaits_all_servers: false,
             ignores_late_replies: true,
-            request_timeout: Some(COMMAND_TIMEOUT),
             ..KeyClientRules::STANDARD
         });
         abort_on(setup, AbortPolicy::OnLockLost);

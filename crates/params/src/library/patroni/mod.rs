@@ -16,7 +16,9 @@
 
 pub(super) mod syntax;
 
-use locksim_model::protocol::{ClientRules, ReleaseTimeout, SessionClientRules, Transport};
+use locksim_model::protocol::{
+    ClientConnection, ClientRules, ReleaseTimeout, SessionClientRules, Transport,
+};
 use locksim_model::{AbortPolicy, Duration, ServiceKind, Setup};
 
 use super::settings::{Relation, Rule, abort_on};
@@ -76,7 +78,10 @@ impl Settings {
     }
 
     fn configure(&self, setup: &mut Setup) {
-        setup.transport = Transport::ReplacedOnTimeout;
+        setup.connection = Some(ClientConnection {
+            transport: Transport::ReplacedOnTimeout,
+            ..setup.client_connection()
+        });
         setup.service = setup.service.with_lease(self.ttl);
         setup.interval = self.loop_wait;
         setup.deadline = self.retry_timeout;

@@ -9,7 +9,7 @@
 pub(super) mod syntax;
 
 use locksim_model::protocol::{
-    CleanupPolicy, ClientRules, KeyClientRules, RequestErrorPolicy, Transport,
+    CleanupPolicy, ClientConnection, ClientRules, KeyClientRules, RequestErrorPolicy, Transport,
 };
 use locksim_model::{AbortPolicy, ClientId, Duration, RenewalPolicy, Service, ServiceKind, Setup};
 
@@ -39,7 +39,14 @@ impl Settings {
     }
 
     fn configure(&self, setup: &mut Setup) {
-        setup.transport = Transport::ReplacedOnTimeout;
+        setup.connection = Some(ClientConnection {
+            transport: Transport::ReplacedOnTimeout,
+            on_error: RequestErrorPolicy::Throws {
+                min_retry_time: Duration::ZERO,
+                max_retry_time: Duration::ZERO,
+            },
+            ..setup.client_connection()
+        });
         if let Service::Redis(service) = &mut setup.service {
             service.lease = self.timeout.unwrap_or(Duration::FOREVER);
             service.polling.retry_delay = self.sleep;
@@ -53,10 +60,6 @@ impl Settings {
             is_interrupted_by_shutdown: true,
             // The renewing variant checks its lease. A scenario can make client A an exception.
             checks_validity: setup.clients[ClientId::B].renewal != RenewalPolicy::Never,
-            on_error: RequestErrorPolicy::Throws {
-                min_retry_time: Duration::ZERO,
-                max_retry_time: Duration::ZERO,
-            },
             ..KeyClientRules::STANDARD
         });
         abort_on(setup, AbortPolicy::OnLocalExpiry);

@@ -12,7 +12,8 @@
 pub(super) mod syntax;
 
 use locksim_model::protocol::{
-    CleanupPolicy, ClientRules, KeyClientRules, RenewalRetry, RequestErrorPolicy, Transport,
+    CleanupPolicy, ClientConnection, ClientRules, KeyClientRules, ReconnectBackoff, RenewalRetry,
+    RequestErrorPolicy, Transport,
 };
 use locksim_model::{AbortPolicy, ClientSetup, Duration, ServiceKind, Setup};
 
@@ -40,23 +41,27 @@ impl Settings {
     }
 
     fn configure(&self, setup: &mut Setup) {
-        // Only a failed ping closes a silent connection: pingConnectionInterval plus timeout.
-        setup.transport = Transport::LongLived { silence_timeout: Some(Duration::from_secs(33)) };
+        setup.connection = Some(ClientConnection {
+            transport: Transport::LongLived,
+            acquire_timeout: Some(Duration::from_secs(3)),
+            // Only a failed ping closes a silent connection: pingConnectionInterval plus timeout.
+            silence_timeout: Some(Duration::from_secs(33)),
+            reconnect: ReconnectBackoff::uniform(Duration::ZERO..=Duration::from_secs(3)),
+            on_error: RequestErrorPolicy::Throws {
+                min_retry_time: Duration::from_secs(3),
+                max_retry_time: Duration::from_secs(6),
+            },
+            renewal_retry: RenewalRetry::NextInterval(Duration::from_secs(2)),
+            ..setup.client_connection()
+        });
         let lease = self.lease_time.unwrap_or(self.lock_watchdog_timeout);
         setup.service = setup.service.with_lease(lease);
         setup.client_rules = ClientRules::Keys(KeyClientRules {
             renewal_delay: Duration::from_millis(200),
             resume_delay: Duration::from_millis(1_100),
-            renewal_retry: RenewalRetry::NextInterval(Duration::from_secs(2)),
-            acquire_timeout: Some(Duration::from_secs(3)),
             checks_validity: false,
-            on_error: RequestErrorPolicy::Throws {
-                min_retry_time: Duration::from_secs(3),
-                max_retry_time: Duration::from_secs(6),
-            },
             is_reentrant: true,
             cleanup: CleanupPolicy::LeaveToExpire,
-            reconnect_delay: Duration::from_secs(3),
             subscribes_to_release: true,
             reports_expiry: false,
             ..KeyClientRules::STANDARD

@@ -7,7 +7,8 @@
 pub(super) mod syntax;
 
 use locksim_model::protocol::{
-    CleanupPolicy, ClientRules, KeyClientRules, RenewalRetry, Transport,
+    CleanupPolicy, ClientConnection, ClientRules, KeyClientRules, ReconnectBackoff, RenewalRetry,
+    RequestTimeout, Transport,
 };
 use locksim_model::{AbortPolicy, Duration, Service, ServiceKind, Setup};
 
@@ -40,7 +41,13 @@ impl Settings {
     }
 
     fn configure(&self, setup: &mut Setup) {
-        setup.transport = Transport::ReplacedOnTimeout;
+        setup.connection = Some(ClientConnection {
+            transport: Transport::ReplacedOnTimeout,
+            request_timeout: RequestTimeout::After(Duration::from_millis(500)),
+            reconnect: ReconnectBackoff::uniform(Duration::ZERO..=Duration::from_secs(1)),
+            renewal_retry: RenewalRetry::After(Duration::from_millis(1_500)),
+            ..setup.client_connection()
+        });
         if let Service::Redlock(service) = &mut setup.service {
             service.lease = self.expiry;
             service.polling.max_attempts = self.tries;
@@ -50,10 +57,7 @@ impl Settings {
         setup.client_rules = ClientRules::Keys(KeyClientRules {
             renewal_delay: Duration::from_millis(100),
             retry_jitter: Some(Duration::from_millis(100)),
-            renewal_retry: RenewalRetry::After(Duration::from_millis(1_500)),
             cleanup: CleanupPolicy::Blocking,
-            reconnect_delay: Duration::from_secs(1),
-            request_timeout: Some(Duration::from_millis(500)),
             ..KeyClientRules::STANDARD
         });
         abort_on(setup, AbortPolicy::OnLocalExpiry);

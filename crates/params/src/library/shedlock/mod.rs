@@ -8,7 +8,9 @@
 
 pub(super) mod syntax;
 
-use locksim_model::protocol::{ClientRules, KeyClientRules, RenewalRetry, Transport};
+use locksim_model::protocol::{
+    ClientConnection, ClientRules, KeyClientRules, RenewalRetry, RequestTimeout, Transport,
+};
 use locksim_model::{Duration, Service, ServiceKind, Setup, Workload};
 
 use super::settings::{Relation, Rule};
@@ -42,7 +44,12 @@ impl Settings {
     }
 
     fn configure(&self, setup: &mut Setup) {
-        setup.transport = Transport::PerRequest { timeout: STATEMENT_TIMEOUT };
+        setup.connection = Some(ClientConnection {
+            transport: Transport::PerRequest,
+            request_timeout: RequestTimeout::After(STATEMENT_TIMEOUT),
+            renewal_retry: RenewalRetry::Never,
+            ..setup.client_connection()
+        });
         if let Service::ShedLock(service) = &mut setup.service {
             service.lease = self.lock_at_most_for;
             service.uses_db_time = self.using_db_time;
@@ -54,8 +61,6 @@ impl Settings {
         }
         setup.client_rules = ClientRules::Keys(KeyClientRules {
             renewal_delay: Duration::from_millis(100),
-            renewal_retry: RenewalRetry::Never,
-            request_timeout: Some(STATEMENT_TIMEOUT),
             checks_validity: false,
             ..KeyClientRules::STANDARD
         });

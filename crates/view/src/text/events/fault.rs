@@ -50,7 +50,7 @@ impl Narrator<'_> {
                     Some(by) => {
                         format!("{message} is delayed by {}.", format_exact(by))
                     }
-                    None if matches!(self.setup.transport, Transport::LongLived { .. })
+                    None if self.setup.client_connection().transport == Transport::LongLived
                         && matches!(route, Route::ToService(_) | Route::FromService(_)) =>
                     {
                         format!("{message} is lost, and the connection goes silent.")

@@ -117,7 +117,7 @@ impl VerdictWriter<'_> {
                 format_duration(left),
                 fault_noun(kind)
             ),
-            NoRetry(_) if self.setup.client_rules.keys().renewal_retry == RenewalRetry::Never => {
+            NoRetry(_) if self.setup.client_connection().renewal_retry == RenewalRetry::Never => {
                 format!("{holder}’s {renewer} never retries a failed renewal")
             }
             NoRetry(kind) => {
