@@ -181,7 +181,7 @@ impl Assumption {
                 rerun(other) == OutcomeClass::Duplicated
             }
             // A restart also refuses requests, which is not what this assumption is about.
-            (NoRestart, Some(other)) => {
+            (NoRestart, Some(other)) if run.setup().profile().has_lease() => {
                 let refusing = with_outages(run.setup(), FaultKind::RefusingOutage);
                 ![outcome.class(), rerun(refusing)].contains(&rerun(other))
             }

@@ -107,6 +107,8 @@ pub enum LockEnd {
     CopyExpired,
     /// The lock did not survive a restart of the service.
     NotPersisted,
+    /// An outage resets the connection to which the lock is tied.
+    ConnectionReset,
     /// The lock was revoked, by this fault.
     Revoked(ObservedFault),
     /// The connection that held the lock was closed.

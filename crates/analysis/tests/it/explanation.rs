@@ -132,7 +132,7 @@ fn ends_by(end: LockEnd, reason: LockEndReason) -> bool {
         Expired { .. } | ServerClock | RivalClock(_) => reason == R::Expired,
         KeyLost(observed) if observed.fault.kind == FaultKind::ClockJump => reason == R::Expired,
         CopyExpired => [R::StateLost, R::Expired].contains(&reason),
-        KeyLost(_) | NotReplicated | NotPersisted => reason == R::StateLost,
+        KeyLost(_) | NotReplicated | NotPersisted | ConnectionReset => reason == R::StateLost,
         Revoked(_) => reason == R::Revoked,
         ConnectionClosed | KeepaliveTimeout => reason == R::Disconnected,
         ConnectionReused => reason == R::ConnectionReused,

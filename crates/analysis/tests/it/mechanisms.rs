@@ -38,6 +38,7 @@ const SETTINGS: [&str; 13] = [
 /// Runs for the mechanisms that no scenario reaches.
 const WRITTEN: &[&str] = &[
     "library=patroni&scenario=crash",
+    "service=postgres&scenario=outage&outage-mode=refuse&pause=1&work=3",
     "library=redisson&lease=1&work=10&scenario=custom&faults=pause:A:0.533:0.001",
     "service=redis&scenario=normal&renew=on&work=20&interval=6",
     "service=redis&scenario=normal&work=4.89",
@@ -368,6 +369,7 @@ claims! {
     S::LockEnd(_, NotPersisted) => [
         with(|params| params.service = ServiceKind::Etcd, keeps_lock_longer),
     ],
+    S::LockEnd(_, ConnectionReset) => [with(on_redis, keeps_lock_longer).hits(1)],
     S::LockEnd(_, Revoked(_)) => [with(no_faults, keeps_lock_longer)],
     S::LockEnd(_, ConnectionClosed) => [with(on_redis, ends_later)],
     S::LockEnd(_, KeepaliveTimeout) => [

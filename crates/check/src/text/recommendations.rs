@@ -2,7 +2,7 @@
 
 use locksim_analysis::assumption::{Assumption, Condition, can_renewal_end_hold};
 use locksim_model::limits::LimitValue;
-use locksim_model::{Duration, JobTrigger};
+use locksim_model::{Duration, JobTrigger, OutageMode};
 use locksim_params::library::{NoteTopic, SymptomId, Unit};
 use locksim_params::schema::{self, name};
 use locksim_params::{Key, Params, PoolMode, RenewalChoice, ShutdownMode};
@@ -251,6 +251,12 @@ pub fn describe_conflict(conflict: &Conflict, current: &Evaluation) -> String {
         } else {
             "No durations make this lock meet the requirements.".into()
         };
+    }
+
+    if best.outage_mode == Some(OutageMode::Refuse) && !lock.setup().profile().has_lease() {
+        return format!(
+            "No durations allow for {goal}, because the lock ends when its connection is reset. Make the work safe to repeat after that, and remove the requirement."
+        );
     }
 
     let drift = if current.measurement(Requirement::Skew).is_some() {

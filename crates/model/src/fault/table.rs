@@ -42,7 +42,7 @@ enumerable! {
         /// A client's session is revoked or its lock key is deleted, and the client is not
         /// notified.
         Revoke,
-        /// An outage in which every request fails immediately.
+        /// An outage that resets the connections, and in which every request fails immediately.
         RefusingOutage,
         /// An outage in which every request fails immediately and all servers lose their
         /// unpersisted state.
@@ -83,14 +83,14 @@ impl OutageMode {
         OutageMode::ALL.iter().copied().find(|mode| mode.to_fault(Duration::ZERO).kind == kind)
     }
 
-    /// Returns the modes that have distinct effects on a service. If the service persists its
-    /// locks, `LoseState` is equivalent to `Refuse` and is omitted.
+    /// Returns the modes that have distinct effects on a service. `LoseState` is equivalent to
+    /// `Refuse`, and is omitted, if the service persists its locks or ties them to connections.
     pub fn supported_by(profile: &ServiceProfile) -> impl Iterator<Item = OutageMode> + use<> {
-        let persists_locks = profile.persists_locks();
+        let loses_locks = profile.loses_locks_on_restart;
         OutageMode::ALL
             .iter()
             .copied()
-            .filter(move |mode| *mode != OutageMode::LoseState || !persists_locks)
+            .filter(move |mode| *mode != OutageMode::LoseState || loses_locks)
     }
 }
 

@@ -191,18 +191,17 @@ impl LockService {
         }
     }
 
-    /// Begins an outage. Keys continue to expire by the wall clock.
+    /// Begins an outage. Keys continue to expire by the wall clock, and a lock that is tied to a connection
+    /// ends if that is reset.
     pub fn begin_outage(&mut self, mode: OutageMode, context: &mut Context) {
         match (self, mode) {
             (LockService::Sessions(sessions), _) => sessions.begin_outage(mode, context),
             (LockService::Keys(keys), OutageMode::LoseState) => keys.lose_all_data(context),
-            (LockService::Connections(server), OutageMode::LoseState) => {
+            (LockService::Connections(server), OutageMode::Refuse | OutageMode::LoseState) => {
                 server.drop_all_sessions(context)
             }
-            (
-                LockService::Keys(_) | LockService::Connections(_),
-                OutageMode::Hang | OutageMode::Refuse,
-            )
+            (LockService::Keys(_), OutageMode::Hang | OutageMode::Refuse)
+            | (LockService::Connections(_), OutageMode::Hang)
             | (LockService::Record(_), _) => {}
         }
     }

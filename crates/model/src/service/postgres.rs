@@ -20,6 +20,7 @@ const RECONNECT_DELAY: Duration = Duration::from_millis(100);
 ///   that is paused. Only TCP keepalive detects an unreachable host (`tcp_keepalives_idle`). The
 ///   model starts that timer when the partition begins; a connection that was already idle would
 ///   time out sooner.
+/// - An outage that refuses requests resets the connections, which ends every session.
 /// - A holder discovers that its session has ended only on its next query. PostgreSQL has no
 ///   standard leader election library. In the model, a leader checks its lock every 5 s, and steps
 ///   down after 10 s without a reply.

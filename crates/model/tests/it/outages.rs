@@ -90,3 +90,14 @@ fn restart_delay_extends_only_shorter_restarts() {
     assert_eq!(events(seconds(6), seconds(1)), undelayed(seconds(6)));
     assert_eq!(events(seconds(6), seconds(8)), undelayed(seconds(8)));
 }
+
+#[test]
+fn advisory_lock_survives_hanging_requests_but_no_refusal() {
+    let limits = Limits::of(&run_query("service=postgres&work=60").setup);
+    assert_eq!(limits.outage(OutageMode::Hang).duration, LimitValue::Unbounded);
+    let OutageLimit { mode, limit } = limits.worst_outage();
+    assert_eq!((mode, limit.duration), (OutageMode::Refuse, LimitValue::Finite(seconds(0))));
+
+    let trace = run_query("service=postgres&work=5&scenario=outage&outage-mode=refuse&pause=0.1");
+    assert_eq!(trace.outcome.lost_updates, 1);
+}

@@ -55,6 +55,7 @@ impl Holder<'_> {
                 match self.fault(id).fault.kind {
                     FaultKind::Restart if has_servers => key_loss(id),
                     FaultKind::Failover | FaultKind::SplitBrain => by(id, LockEnd::NotReplicated),
+                    FaultKind::RefusingOutage => by(id, LockEnd::ConnectionReset),
                     _ => by(id, LockEnd::NotPersisted),
                 }
             }

@@ -80,6 +80,9 @@ impl Narrator<'_> {
             ServerAnnotation::OutageBegan { mode, duration, .. } => {
                 let effect = match mode {
                     OutageMode::Hang => "Requests hang and never get a reply.",
+                    OutageMode::Refuse if !profile.has_lease() => {
+                        "Connections are reset, and new ones are refused."
+                    }
                     OutageMode::Refuse => "Requests fail immediately.",
                     OutageMode::LoseState if profile.persists_locks() => {
                         "It restarts and keeps its locks, which were persisted."
@@ -174,6 +177,12 @@ impl Narrator<'_> {
                 (OutageMode::Hang, _) => format!("{backend} is unavailable, and requests hang."),
                 (OutageMode::LoseState, Some(displaced)) => {
                     format!("{service} restarts and loses {}’s lock.", displaced.client)
+                }
+                (OutageMode::Refuse, Some(displaced)) => {
+                    format!(
+                        "{service} resets its connections, which ends {}’s lock.",
+                        displaced.client
+                    )
                 }
                 (OutageMode::Refuse | OutageMode::LoseState, _) => {
                     format!("{backend} is unavailable, and requests fail immediately.")

@@ -6,7 +6,7 @@ use locksim_model::causes::{EndingFault, FailedMessages};
 use locksim_model::event::{LockEndReason, MessageTopic};
 use locksim_model::fact::LeaseOrigin;
 use locksim_model::protocol::Protocol;
-use locksim_model::{ClientId, Duration, Route, WorkloadKind};
+use locksim_model::{ClientId, Duration, FaultKind, Route, WorkloadKind};
 
 use super::{LabelVariants, label_variants};
 use crate::text::names::{backend_name, join_clients, server_name, service_name};
@@ -206,6 +206,11 @@ pub fn tenure_end(run: &Run, tenure: &Tenure) -> Option<LabelVariants> {
             label_variants(["released on a retry", "released late"])
         }
         (LockEndReason::Released, _) => label_variants(["released"]),
+        (LockEndReason::StateLost, Some(EndingFault::Removal(fault)))
+            if run.trace.causes[fault].fault.kind == FaultKind::RefusingOutage =>
+        {
+            label_variants(["lost as the connection is reset", "connection reset", "lock lost"])
+        }
         (LockEndReason::StateLost, Some(EndingFault::Removal(fault)))
             if run.trace.causes[fault].is_outage() =>
         {

@@ -270,6 +270,10 @@ impl VerdictWriter<'_> {
             LockEnd::NotPersisted => {
                 format!("{backend} has not persisted {holder}’s lock, so the restart erases it")
             }
+            LockEnd::ConnectionReset => format!(
+                "that resets {holder}’s connection, and {} lasts only as long as its connection",
+                connection.lock
+            ),
             LockEnd::Revoked(_) if self.setup.profile().notifies_holder() => {
                 format!("{holder}’s lock is revoked, say by an operator")
             }
