@@ -86,6 +86,8 @@ export interface Keys {
   "lock-delay"?: string | number;
   /** @deprecated Use `lock-delay`. */
   "lockdelay"?: Keys["lock-delay"];
+  /** How long a Consul holder retries its watch after an error, before it reports the lock as lost, in seconds. That is `MonitorRetries` times `MonitorRetryTime` in Go, and 3 for `consul lock`. */
+  "watch-retry"?: string | number;
   /** Whether ShedLock uses the database’s clock (`usingDbTime`) instead of each client’s clock. */
   "db-time"?: boolean | "on" | "off";
   /** @deprecated Use `db-time`. */

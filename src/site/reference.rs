@@ -92,7 +92,7 @@ pub const KEY_GROUPS: [KeyGroup; 6] = [
     },
     KeyGroup {
         title: "Service options",
-        keys: "recheck tick max-session lock-delay sequencer token release extend lag retry tries max-wait once worst-backoff restart nodes pool keepalive db-time",
+        keys: "recheck tick max-session lock-delay watch-retry sequencer token release extend lag retry tries max-wait once worst-backoff restart nodes pool keepalive db-time",
     },
     KeyGroup {
         title: "Display",

@@ -376,13 +376,13 @@ fn with_outages(setup: &Setup, kind: FaultKind) -> Setup {
     }))
 }
 
-/// Returns whether a client waits because the service refuses its requests.
+/// Returns whether a client waits because Consul refuses its requests, as it also does in an election.
 fn refuses_waiter(run: &Run) -> bool {
     let causes = &run.trace.causes;
     causes.activities.iter().flatten().any(|own| {
         own.activity == Activity::Waiting(Blocker::Outage)
             && own.fault.is_some_and(|id| {
-                [FaultKind::RefusingOutage, FaultKind::StateLossOutage]
+                [FaultKind::RefusingOutage, FaultKind::StateLossOutage, FaultKind::Failover]
                     .contains(&causes[id].fault.kind)
             })
     })

@@ -142,6 +142,8 @@ keyword_enum! {
         MaxSession = "max-session",
         /// How long a lock stays unavailable after its holder fails.
         LockDelay = "lock-delay",
+        /// How long a holder retries its watch of the lock.
+        WatchRetry = "watch-retry",
         /// The number of servers.
         Nodes = "nodes",
         /// The delay between attempts.

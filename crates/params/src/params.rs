@@ -70,6 +70,8 @@ pub struct Params {
     pub max_session: Option<Duration>,
     /// How long a lock stays unavailable after its holder fails. `None` uses the service's default.
     pub lock_delay: Option<Duration>,
+    /// How long a Consul holder retries its watch after an error.
+    pub watch_retry: Duration,
     /// The number of Redlock servers: 1, 3, 5 or 7.
     pub nodes: u8,
     /// The minimum delay between a polling client's attempts (Redis, Redlock and ShedLock).
@@ -159,6 +161,7 @@ impl Default for Params {
             tick: ZooKeeper::DEFAULT_TICK,
             max_session: None,
             lock_delay: None,
+            watch_retry: Duration::ZERO,
             nodes: Redlock::DEFAULT_NODES,
             retry: PollingPolicy::DEFAULT.retry_delay,
             tries: None,
@@ -256,7 +259,7 @@ impl Params {
             ServiceKind::Kubernetes => &[Release, WorstBackoff],
             ServiceKind::Postgres => &[Pool, Keepalive],
             ServiceKind::ShedLock => &[DbTime, Retry, Tries, WorstBackoff, Release, Lag],
-            ServiceKind::Consul => &[LockDelay],
+            ServiceKind::Consul => &[LockDelay, WatchRetry],
         };
         options.contains(&option)
     }

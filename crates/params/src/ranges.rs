@@ -27,6 +27,8 @@ pub const TICK: RangeInclusive<Duration> = millis(100, 10_000);
 /// The allowed range of the lock-delay. Chubby (section 2.4 of the paper) and Consul allow up to
 /// one minute.
 pub const LOCK_DELAY: RangeInclusive<Duration> = millis(0, 60_000);
+/// The allowed range of the time for which a Consul client retries its watch.
+pub const WATCH_RETRY: RangeInclusive<Duration> = millis(0, MAX_MILLIS);
 /// The allowed range of the replication lag.
 pub const LAG: RangeInclusive<Duration> = millis(0, 60_000);
 /// The allowed range of a clock's slew rate. chrony slews at up to 83,333 ppm (`maxslewrate` in

@@ -140,7 +140,10 @@ prop_compose! {
         restart in one_of(RestartMode::ALL),
         slew in prop_oneof![Just(500), Just(ranges::SLEW.end().get())].prop_map(Ppm::new),
         lag in mostly_default(Params::default().lag, ranges::LAG),
-        lock_delay in mostly_default(Duration::ZERO, ranges::LOCK_DELAY),
+        (lock_delay, watch_retry) in (
+            mostly_default(Duration::ZERO, ranges::LOCK_DELAY),
+            one_of(&[0, 3, 3, 20]).prop_map(Duration::from_secs),
+        ),
     ) -> Params {
         let release_mode = |draw| if draw == 0 { ReleaseMode::Naive } else { ReleaseMode::Safe };
         Params {
@@ -163,6 +166,7 @@ prop_compose! {
             slew,
             lag,
             lock_delay: (delay_draw != 0).then_some(lock_delay),
+            watch_retry,
             pool: if pool == 0 { PoolMode::Transaction } else { PoolMode::Session },
             db_time,
             ..Params::default()

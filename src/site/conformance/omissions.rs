@@ -743,24 +743,10 @@ const CONSUL: &[Omission] = &[
     ),
     omission(
         CONSUL_TREE,
-        "api/lock.go",
-        "The Go client reports the lock as lost as soon as one query of the key fails, unless you \
-        set MonitorRetries. The model follows the consul lock command, which tries three more \
-        times, 1 s apart.",
-    ),
-    omission(
-        CONSUL_TREE,
-        "api/lock.go",
-        "Reporting a lost lock does not stop the Go client’s renewals. If the session survived \
-        the error, it keeps the key and blocks every waiter until your code calls Unlock or \
-        exits.",
-    ),
-    omission(
-        CONSUL_TREE,
         "api/session.go",
-        "The Go client retries a failed renewal every second, but stops for good once a full TTL \
-        has passed since the last successful one. It does not tell the holder, which finds out \
-        only when its watch fails or the session expires.",
+        "When the Go client stops renewing after a full TTL of errors, it does not tell the holder, \
+        which finds out only when its watch fails or the session expires. The model reports the \
+        loss immediately.",
     ),
     omission(
         CONSUL_TREE,

@@ -1,6 +1,7 @@
 //! Annotations for what a client knows about its lock.
 
 use locksim_model::event::{LockValue, Token};
+use locksim_model::fact::AbandonReason;
 use locksim_model::{AbortPolicy, ClientId, Event, EventKind, Time};
 
 use super::cursor::{AcquireFailure, TraceCursor, ends_interruption};
@@ -52,6 +53,11 @@ pub enum LockAnnotation {
         handled: bool,
         /// Whether the library infers the loss from a timeout.
         assumed: bool,
+    },
+    /// The client's library reports the lock as lost, because its watch of the lock has failed.
+    WatchFailed {
+        /// Whether the application code checks for lock loss.
+        handled: bool,
     },
     /// The client's library loses contact with the service.
     SessionSuspended {
@@ -175,6 +181,11 @@ impl LockAnnotation {
                     awareness,
                     is_only_local: is_kept && !is_clock_wrong,
                 }
+            }
+            EventKind::LossDetected { handled, .. }
+                if run.abandoned_renewal(client()) == Some(AbandonReason::Errors) =>
+            {
+                LockAnnotation::WatchFailed { handled }
             }
             EventKind::LossDetected { handled, assumed } => {
                 LockAnnotation::LossDetected { handled, assumed }

@@ -49,9 +49,6 @@ pub enum Condition {
     /// The holder's Consul agent passes its `serfHealth` check, on which a session depends by default
     /// (`agent/session_endpoint.go`).
     AgentStaysUp,
-    /// Consul's client retries its watch of the key, which `api.Lock` does only with `MonitorRetries`
-    /// (`api/lock.go`).
-    RetriesWatch,
     /// The connection that holds an advisory lock is not returned to a pool, which would lend it out
     /// or close it (node-postgres, `pg-pool/index.js`).
     DedicatedConnection,
@@ -248,7 +245,6 @@ fn of_omitted_defaults(lock: &Resolved, kind: LimitKind, value: LimitValue) -> V
 
     let mut conditions = needed([
         (AgentStaysUp, is_consul && (survives_pause || kind == LeaderOverlap)),
-        (RetriesWatch, is_consul && survives_outage && value != LimitValue::Unbounded),
         (DedicatedConnection, is_session_lock && (survives_work || survives_pause)),
         (RunningStandby, is_kubernetes && params.workload.is_leader() && kind == Failover),
         (NewConnection, is_kubernetes && renews_after_outage && !value.covers(HTTP2_SILENCE)),

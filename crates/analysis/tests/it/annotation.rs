@@ -12,12 +12,13 @@ fn run(query: &str) -> Run {
     Run::of(Query::parse(query).0.run())
 }
 
-/// Returns one run per service, each with the example fault for `kind`.
+/// Returns a short and a long run per service, each with the example fault for `kind`.
 fn runs_with(kind: FaultKind) -> Vec<Run> {
-    let query = |service| {
-        format!("service={service}&scenario=custom&work=3&faults={}", faults::example(kind))
+    let query = |service, work| {
+        format!("service={service}&scenario=custom&work={work}&faults={}", faults::example(kind))
     };
-    ServiceKind::KEYWORDS.iter().map(|service| run(&query(service))).collect()
+    let services = ServiceKind::KEYWORDS.iter();
+    services.flat_map(|service| [3, 15].map(|work| run(&query(service, work)))).collect()
 }
 
 #[test]

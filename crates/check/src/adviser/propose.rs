@@ -3,18 +3,37 @@
 
 use std::cmp::{Ordering, Reverse};
 
-use locksim_params::Resolved;
+use locksim_model::OutageMode;
+use locksim_params::{Resolved, schema};
 
 use super::requirement::{RequiredValues, Requirement, effective_settings};
 use super::rounding::{DurationGrid, SECOND};
 use super::sizing::{Goal, size};
 use super::tuning::{Tuning, with_lease};
 use super::waiting::with_hold_and_attempts;
+use crate::query::is_configurable;
 
 /// Returns the proposed settings, which equal `lock` if nothing is better, or `None` if no
 /// durations meet the requirements.
 pub fn propose(lock: &Resolved, required: RequiredValues) -> Option<Resolved> {
+    let lock = &with_watch_retry(lock, required);
     with_longest_hold(lock, required).or_else(|| with_shorter_hold(lock, required))
+}
+
+/// Returns `lock` with a holder that retries its watch for longer than the required outage. No lease
+/// helps one that reports a loss sooner.
+fn with_watch_retry(lock: &Resolved, required: RequiredValues) -> Resolved {
+    let padded = required.with_margin();
+    let Some(outage) = padded.outage else { return *lock };
+    let may_help = is_configurable(lock.params(), &schema::WATCH_RETRY)
+        && required.outage_modes.contains(&OutageMode::Refuse)
+        && padded.is_refuted(Requirement::Outage, lock);
+    if !may_help {
+        return *lock;
+    }
+
+    let enough = (outage + lock.setup().max_latency() * 2).round_up(SECOND);
+    lock.edit(|params| params.watch_retry = params.watch_retry.max(enough))
 }
 
 /// A minimum hold that blocks the next run has to change anyway, so it may shrink as far as the

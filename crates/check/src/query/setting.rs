@@ -101,6 +101,7 @@ pub fn is_configurable(lock: &Params, key: &Key) -> bool {
         | name::ONCE
         | name::MAX_SESSION
         | name::LOCK_DELAY
+        | name::WATCH_RETRY
         | name::DB_TIME
         | name::POOL
         | name::KEEPALIVE

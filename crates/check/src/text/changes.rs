@@ -35,6 +35,7 @@ pub fn duration_name(key: &Key, service: ServiceKind) -> Option<&'static str> {
         name::HOLD => "minimum hold",
         name::MAX_SESSION => "maximum session timeout",
         name::LOCK_DELAY => "lock-delay",
+        name::WATCH_RETRY => "watch’s retry time (MonitorRetries × MonitorRetryTime)",
         name::KEEPALIVE => service_text(service).connection().idle_check,
         name::MAX_WAIT => "maximum wait",
         name::EVERY => "period",

@@ -281,6 +281,7 @@ fn setting_cost(setting: Setting, current: &Evaluation, proposed: &Evaluation) -
         name::HOLD if lock.hold > current.query.lock.hold => format!("The job cannot start again within {}, even if it has failed.", format_exact_nowrap(lock.hold)),
         name::HOLD => "The job can start again sooner, so it may run more often than it does now.".into(),
         name::TRIES | name::MAX_WAIT => "A waiter takes longer to report a stuck lock.".into(),
+        name::WATCH_RETRY => "A holder that cannot reach Consul keeps working for that long, even if its session has ended.".into(),
         name::LOCK_DELAY => "The next client can start while the previous holder is merely paused.".into(),
         _ => return None,
     })

@@ -206,8 +206,7 @@ fn one_finding_does_not_hide_another() {
 
 #[test]
 fn proposed_values_are_practical() {
-    let keepalive =
-        proposed("service=postgres&workload=leader&wait=30&outage=20").params().keepalive;
+    let keepalive = proposed("service=postgres&workload=leader&wait=30").params().keepalive;
     assert_eq!(keepalive, keepalive.round_up(seconds(1)));
 }
 

@@ -450,6 +450,7 @@ fn settings_grid(query: &CheckQuery) -> Vec<Params> {
     });
     // Consul's client cannot request a lock-delay of zero.
     vary(&schema::LOCK_DELAY, &|it| vec![Params { lock_delay: Some(millis(1)), ..it }]);
+    vary(&schema::WATCH_RETRY, &|it| vec![Params { watch_retry: it.lease, ..it }]);
     vary(&schema::MAX_SESSION, &|it| vec![Params { max_session: Some(it.lease), ..it }]);
     // A shorter minimum hold lets a job repeat, so a fix gives that up only for the failover time.
     let keeps_hold = current.hold < current.every

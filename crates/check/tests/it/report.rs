@@ -94,6 +94,7 @@ fn is_worse(cost: &str, before: &Evaluation, after: &Evaluation) -> bool {
         ("cannot start again", old.hold < new.hold),
         ("can start again sooner", new.hold < old.hold),
         ("waiter takes longer", old.tries < new.tries || old.max_wait < new.max_wait),
+        ("cannot reach Consul", old.watch_retry < new.watch_retry),
         ("merely paused", new.profile().lock_delay() < old.profile().lock_delay()),
     ];
     let mut new_problems = after

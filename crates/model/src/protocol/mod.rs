@@ -23,6 +23,7 @@ pub use client_rules::{
     CleanupPolicy, ClientRules, KeyClientRules, ReleaseTimeout, SessionClientRules,
 };
 pub(crate) use options::{LockEvent, LockOptions, resend_interval, round_trip_timeout};
+pub(crate) use rules::QUICK_ELECTION;
 pub use rules::{
     ConnectionPolicy, ConnectionRules, KeyRules, PollingPolicy, Protocol, RecordRules, ReleaseMode,
     RenewMode, SessionRules, SilenceTimeout, TimeoutOrigin,

@@ -5,6 +5,9 @@ use std::ops::RangeInclusive;
 use crate::enumerable::enumerable;
 use crate::time::{Duration, Time};
 
+/// The duration of a leader election in etcd, ZooKeeper and Chubby.
+pub(crate) const QUICK_ELECTION: Duration = Duration::from_secs(1);
+
 /// The protocol between clients and lock servers.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Protocol {
@@ -48,6 +51,8 @@ pub struct SessionRules {
     pub expiry_bucket: Duration,
     /// The interval between scans for expired sessions. Zero if expiry is detected immediately.
     pub expiry_scan_interval: Duration,
+    /// How long the service has no leader after it has lost one.
+    pub election_duration: Duration,
     /// The extra time that every session is given after a leader election.
     pub election_extension: Duration,
     /// Whether any message extends the session, rather than only a renewal.
@@ -102,6 +107,8 @@ impl SessionRules {
 pub enum ConnectionPolicy {
     /// Connections stay open, and the next leader handles the pending requests.
     KeepOpen,
+    /// Connections stay open, but watches and requests fail until there is a new leader.
+    FailRequests,
     /// Servers without a leader close their connections. A client whose connection is closed or has
     /// timed out reconnects after its backoff.
     Close,

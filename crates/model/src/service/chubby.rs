@@ -2,7 +2,8 @@
 
 use super::profile::{FailoverMode, LeaseClock, RenewalInterval, ServiceProfile};
 use crate::protocol::{
-    ClientConnection, ConnectionPolicy, Protocol, SessionRules, SilenceTimeout, TimeoutOrigin,
+    ClientConnection, ConnectionPolicy, Protocol, QUICK_ELECTION, SessionRules, SilenceTimeout,
+    TimeoutOrigin,
 };
 use crate::time::Duration;
 
@@ -56,6 +57,7 @@ impl Chubby {
             protocol: Protocol::Sessions(SessionRules {
                 expiry_bucket: Duration::ZERO,
                 expiry_scan_interval: Duration::ZERO,
+                election_duration: QUICK_ELECTION,
                 election_extension: Duration::ZERO,
                 any_message_renews: false,
                 lock_delay: self.lock_delay.unwrap_or_default(),

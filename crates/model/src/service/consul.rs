@@ -8,7 +8,7 @@ use crate::time::Duration;
 
 const DEFAULT_LOCK_DELAY: Duration = Duration::from_secs(15);
 const LOCK_RETRY_INTERVAL: Duration = Duration::from_secs(5);
-const MONITOR_RETRY_WINDOW: Duration = Duration::from_secs(3);
+const ELECTION_DURATION: Duration = Duration::from_secs(10);
 const BLOCKING_QUERY_TIMEOUT: Duration = Duration::from_secs(300);
 
 /// Consul: a key acquired by a session, as used by the Go client and `consul lock`.
@@ -26,8 +26,12 @@ const BLOCKING_QUERY_TIMEOUT: Duration = Duration::from_secs(300);
 ///   watching the key (`Lock.monitorLock`), and that query can block for 5 min (consul#1843). In
 ///   the model, a holder that receives no reply therefore waits for twice the TTL plus 5 min before
 ///   it treats the lock as lost.
-/// - If the watch query fails, `consul lock` retries it three times, one second apart, and then
-///   treats the lock as lost (`-monitor-retry`). The plain Go client does so on the first error.
+/// - If the watch query fails, the Go client reports the lock as lost, but keeps renewing its session
+///   until the lock is released. With `MonitorRetries`, it first retries the query, which
+///   `consul lock` does for 3 s ([`ClientConnection::watch_retry`]).
+/// - A renewal that fails is retried only until a TTL has passed since the last success.
+/// - The servers replace a failed leader after 5 to 10 s, with the default `raft_multiplier` of 5. The
+///   model takes 10 s, during which every request and watch fails.
 /// - The token is the key's `ModifyIndex` at the grant. `LockIndex` is not a valid token, because
 ///   it resets when the key is deleted.
 ///
@@ -51,6 +55,7 @@ impl Consul {
             protocol: Protocol::Sessions(SessionRules {
                 expiry_bucket: Duration::ZERO,
                 expiry_scan_interval: Duration::ZERO,
+                election_duration: ELECTION_DURATION,
                 election_extension: Duration::ZERO,
                 any_message_renews: false,
                 lock_delay,
@@ -61,7 +66,7 @@ impl Consul {
                 waiters_race: true,
                 watch_outlives_session: false,
                 rechecks_ownership: true,
-                on_leader_loss: ConnectionPolicy::KeepOpen,
+                on_leader_loss: ConnectionPolicy::FailRequests,
                 disconnect_timeout: None,
                 session_loss_timeout: SilenceTimeout {
                     origin: TimeoutOrigin::ReplyReceived,
@@ -71,7 +76,7 @@ impl Consul {
                 },
             }),
             connection: ClientConnection {
-                watch_retry: Some(MONITOR_RETRY_WINDOW),
+                watch_retry: Some(Duration::ZERO),
                 ..ClientConnection::IDEAL
             },
             servers: 1,

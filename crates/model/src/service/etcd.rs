@@ -2,7 +2,8 @@
 
 use super::profile::{FailoverMode, LeaseClock, RenewalInterval, ServiceProfile};
 use crate::protocol::{
-    ClientConnection, ConnectionPolicy, Protocol, SessionRules, SilenceTimeout, TimeoutOrigin,
+    ClientConnection, ConnectionPolicy, Protocol, QUICK_ELECTION, SessionRules, SilenceTimeout,
+    TimeoutOrigin,
 };
 use crate::time::Duration;
 
@@ -60,6 +61,7 @@ impl Etcd {
             protocol: Protocol::Sessions(SessionRules {
                 expiry_bucket: Duration::ZERO,
                 expiry_scan_interval: EXPIRY_SCAN_INTERVAL,
+                election_duration: QUICK_ELECTION,
                 election_extension: ELECTION_TIMEOUT,
                 any_message_renews: false,
                 lock_delay: Duration::ZERO,

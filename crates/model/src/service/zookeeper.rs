@@ -2,8 +2,8 @@
 
 use super::profile::{FailoverMode, LeaseClock, RenewalInterval, ServiceProfile};
 use crate::protocol::{
-    ClientConnection, ConnectionPolicy, Protocol, ReconnectBackoff, SessionRules, SilenceTimeout,
-    TimeoutOrigin,
+    ClientConnection, ConnectionPolicy, Protocol, QUICK_ELECTION, ReconnectBackoff, SessionRules,
+    SilenceTimeout, TimeoutOrigin,
 };
 use crate::time::Duration;
 
@@ -65,6 +65,7 @@ impl ZooKeeper {
                 // Buckets are aligned to the start of the run.
                 expiry_bucket: self.tick,
                 expiry_scan_interval: Duration::ZERO,
+                election_duration: QUICK_ELECTION,
                 election_extension: Duration::ZERO,
                 any_message_renews: true,
                 lock_delay: Duration::ZERO,

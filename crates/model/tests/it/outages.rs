@@ -8,7 +8,7 @@ use locksim_model::{
 };
 use locksim_params::Keyword;
 use locksim_test_support::{
-    A, B, at_millis, first_acquisition, has_event, lock_end_time, run_query, seconds,
+    A, B, at_millis, first_acquisition, has_event, lock_end_time, millis, run_query, seconds,
 };
 
 fn is_state_lost(kind: EventKind) -> bool {
@@ -54,8 +54,10 @@ fn restart_loses_lock_exactly_when_limits_predict_it() {
         ));
         let OutageLimit { mode, limit } = Limits::of(&trace.setup).worst_outage();
         let loses_state = ["redis", "redlock", "postgres"].contains(service);
+        // A refusal is enough to end a lock that is tied to its connection.
+        let fatal = if *service == "postgres" { OutageMode::Refuse } else { OutageMode::LoseState };
         assert_eq!(
-            (has_event(&trace, is_state_lost), mode == OutageMode::LoseState),
+            (has_event(&trace, is_state_lost), mode == fatal),
             (loses_state, loses_state),
             "{service}"
         );
@@ -100,4 +102,32 @@ fn advisory_lock_survives_hanging_requests_but_no_refusal() {
 
     let trace = run_query("service=postgres&work=5&scenario=outage&outage-mode=refuse&pause=0.1");
     assert_eq!(trace.outcome.lost_updates, 1);
+}
+
+#[test]
+fn consul_holder_tolerates_refusals_while_it_retries_both_its_watch_and_its_renewal() {
+    let tolerance = |watch_retry| {
+        let lock = run_query(&format!("service=consul&lease=15&work=60&watch-retry={watch_retry}"));
+        Limits::of(&lock.setup).outage(OutageMode::Refuse).duration.finite().expect("it is finite")
+    };
+    assert_eq!([0, 3].map(tolerance), [seconds(0), millis(3_040)]);
+    // Half of the TTL is left when a renewal is due.
+    assert!((seconds(7)..seconds(8)).contains(&tolerance(60)), "{}", tolerance(60));
+}
+
+#[test]
+fn consul_leader_steps_down_in_an_election_unless_it_retries_its_watch_for_longer() {
+    let stepdowns = |watch_retry| {
+        let leader = "service=consul&workload=leader&lease=30&scenario=failover";
+        run_query(&format!("{leader}&watch-retry={watch_retry}")).outcome.stepdowns
+    };
+    assert_eq!([0, 3, 12].map(stepdowns), [1, 1, 0]);
+}
+
+#[test]
+fn consul_holder_keeps_renewing_after_its_watch_has_failed() {
+    let trace =
+        run_query("service=consul&lease=15&work=60&scenario=outage&outage-mode=refuse&pause=2");
+    assert!(trace.events.iter().any(|event| matches!(event.kind, EventKind::LossDetected { .. })));
+    assert!(lock_end_time(&trace, A, LockEndReason::Released) > at_millis(60_000));
 }

@@ -146,7 +146,7 @@ const MEASURED: &[(&str, &str, MeasuredEvent, &[u64])] = &[
     ("consul", "pause:A:0:60", MeasuredEvent::Failover, &[38_900, 44_000]),
     ("consul", "pause:A:0:60", MeasuredEvent::StepDown, &[60_000]),
     ("consul", "pause:A:0:20", MeasuredEvent::Failover, &[]),
-    ("consul", "refuse:service:0:90", MeasuredEvent::StepDown, &[3_000]),
+    ("consul&watch-retry=3", "refuse:service:0:90", MeasuredEvent::StepDown, &[3_000]),
     ("consul", "outage:service:0:90", MeasuredEvent::StepDown, &[]),
     ("postgres", "crash:A:0", MeasuredEvent::Failover, &[20]),
     ("postgres", "pause:A:0:40", MeasuredEvent::Failover, &[]),

@@ -43,6 +43,7 @@ const V1_URLS: &[&str] = &[
     "service=postgres&pool=transaction&keepalive=30",
     "service=shedlock&dbtime=on&storage=transaction",
     "service=consul&lease=15&pause=60",
+    "service=consul&lease=15&scenario=failover&watch-retry=3",
     "service=redis&scenario=outage&down=forget&pause=1",
     "scenario=custom&faults=refuse:service:7:14,forget:service:30:1,leak:A:0",
     "present=on",

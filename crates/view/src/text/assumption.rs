@@ -130,7 +130,6 @@ fn condition_wording(condition: Condition) -> String {
         Condition::StopsAtExpiry => "your code stops working if renewals fail for a full lease period.",
         Condition::StopsOnLoss => "your code stops working as soon as it learns that the lock is lost.",
         Condition::AgentStaysUp => "the holder’s Consul agent stays up and reachable (otherwise, its session ends within seconds, whatever the TTL).",
-        Condition::RetriesWatch => "the client retries its watch, like the consul lock command (in Go, the first error counts as a lost lock unless you set MonitorRetries).",
         Condition::DedicatedConnection => "the holder does not return its connection to a pool, and no idle timeout closes it.",
         Condition::RunningStandby => "a standby replica is running on another node (Kubebuilder generates only one).",
         Condition::NewConnection => "a retry uses a new connection (by default, client-go keeps a silent HTTP/2 connection for 45 s).",

@@ -122,6 +122,7 @@ pub fn describe_setting(key: &Key, run: &Resolved) -> String {
         name::SEED => return format!("The random seed is {value}"),
         name::TICK => return format!("ZooKeeper’s tick is {value}"),
         name::LOCK_DELAY => return format!("The lock-delay is {value}"),
+        name::WATCH_RETRY => return format!("Holders retry a failed watch for {value}"),
         name::EVERY => return format!("The job is due every {value}"),
         name::KEEPALIVE => return format!("An unresponsive host is dropped after {value}"),
         name::LAG => return format!("The replica lags by {value}"),

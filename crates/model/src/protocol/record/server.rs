@@ -6,8 +6,9 @@ use crate::event::{EventKind, LockEndReason};
 use crate::fact::{Effect, Fact, LeaseOrigin, MessageFate};
 use crate::message::{Message, Reply, Request};
 use crate::node::{ClientId, LockValue, Node, Token, Version};
+use crate::protocol::QUICK_ELECTION;
 use crate::protocol::rules::{RecordRules, ReleaseMode};
-use crate::protocol::sessions::server::{ELECTION_DURATION, SERVICE_NODE};
+use crate::protocol::sessions::server::SERVICE_NODE;
 use crate::time::{Duration, Time};
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -102,7 +103,7 @@ impl RecordService {
         if self.active_elections == 1 {
             context.emit(SERVICE_NODE, EventKind::LeaderLost);
         }
-        ELECTION_DURATION
+        QUICK_ELECTION
     }
 
     /// Completes a leader election. If no other election is in progress, handles the buffered

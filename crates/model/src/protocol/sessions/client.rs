@@ -25,6 +25,16 @@ enum SessionState {
     Releasing,
 }
 
+/// The state of a holder's watch of its lock.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+enum Watch {
+    Healthy,
+    /// The service has returned only errors since this time.
+    Failing(Time),
+    /// The library has given up on the watch, and has reported the lock as lost.
+    Ended,
+}
+
 /// One client's state in the session protocol.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct SessionLock {
@@ -62,8 +72,7 @@ pub struct SessionLock {
     connected_at: Time,
     /// When the client reconnects, if it is disconnected.
     reconnect_at: Option<Time>,
-    /// When the service started refusing the client's requests, if it still refuses them.
-    refused_since: Option<Time>,
+    watch: Watch,
     /// When the client stops trying to release the lock, if its library has a timeout for that.
     release_deadline: Option<Time>,
 }
@@ -100,7 +109,7 @@ impl SessionLock {
             held_since: Time::ZERO,
             connected_at: Time::ZERO,
             reconnect_at: None,
-            refused_since: None,
+            watch: Watch::Healthy,
             release_deadline: None,
         }
     }
@@ -390,28 +399,44 @@ impl SessionLock {
 
     /// Handles a closed connection or an error reply.
     fn on_connection_error(&mut self, context: &mut Context) -> Option<LockEvent> {
-        let is_renewing_holder = self.state == SessionState::Holding && self.renew_at.is_some();
-        if !is_renewing_holder {
+        if self.state != SessionState::Holding {
             return self.disconnect(context);
         }
-        let Some(retry_window) = self.options.connection.watch_retry else {
-            // The time spent reconnecting counts toward the renewal deadline.
-            if self.rules.on_leader_loss != ConnectionPolicy::KeepOpen {
-                self.deadline.start(self.id, &self.options, context);
-            }
-            return self.disconnect(context);
+        if let Some(retry_window) = self.options.connection.watch_retry {
+            return self.on_watch_error(retry_window, context);
+        }
+        // The time spent reconnecting counts toward the renewal deadline.
+        if self.renew_at.is_some() && self.rules.on_leader_loss == ConnectionPolicy::Close {
+            self.deadline.start(self.id, &self.options, context);
+        }
+        self.disconnect(context)
+    }
+
+    /// Handles an error of a holder that watches its lock. Its renewals stand for the retries of the watch,
+    /// so one that does not renew gives up at the first error.
+    fn on_watch_error(
+        &mut self,
+        retry_window: Duration,
+        context: &mut Context,
+    ) -> Option<LockEvent> {
+        let now = context.now;
+        let is_renewing = self.renew_at.is_some();
+        let stops_renewing = is_renewing && now > self.last_ack_received_at + self.options.lease;
+        let failing_since = match self.watch {
+            Watch::Healthy => now,
+            Watch::Failing(since) => since,
+            Watch::Ended if stops_renewing => return self.on_session_lost(true, context),
+            Watch::Ended => return None,
         };
 
-        match self.refused_since {
-            Some(since) if context.now >= since + retry_window => {
-                context.report(Fact::RenewalAbandoned(self.id, AbandonReason::Errors));
-                return self.on_session_lost(true, context);
-            }
-            Some(_) => {}
-            None => {
-                self.refused_since = Some(context.now);
-                self.renew(context);
-            }
+        if !is_renewing || stops_renewing || now >= failing_since + retry_window {
+            context.report(Fact::RenewalAbandoned(self.id, AbandonReason::Errors));
+            self.watch = Watch::Ended;
+            return Some(LockEvent::Lost { assumed: true });
+        }
+        if self.watch == Watch::Healthy {
+            self.watch = Watch::Failing(now);
+            self.renew(context);
         }
         None
     }
@@ -449,7 +474,9 @@ impl SessionLock {
     fn on_session_alive(&mut self, sent_at: Time, context: &mut Context) {
         self.last_acked_sent_at = sent_at;
         self.last_ack_received_at = context.now;
-        self.refused_since = None;
+        if self.watch != Watch::Ended {
+            self.watch = Watch::Healthy;
+        }
         self.deadline.clear();
         if self.in_doubt_since.take().is_some() {
             context.emit(Node::Client(self.id), EventKind::SessionResumed);
@@ -521,7 +548,7 @@ impl SessionLock {
     /// Handles a connection closed by either side. Schedules a reconnection if the library manages
     /// its own connection.
     fn disconnect(&mut self, context: &mut Context) -> Option<LockEvent> {
-        if self.rules.on_leader_loss == ConnectionPolicy::KeepOpen || !self.has_session() {
+        if self.rules.on_leader_loss != ConnectionPolicy::Close || !self.has_session() {
             return None;
         }
         let at = context.now + self.options.connection.reconnect.draw(context.random);

@@ -16,9 +16,6 @@ use crate::time::{Duration, Time};
 
 pub const SERVICE_NODE: Node = Node::Server(ServerId::FIRST);
 
-/// How long the service is unavailable after it loses its leader.
-pub const ELECTION_DURATION: Duration = Duration::from_secs(1);
-
 /// A client's session, which is also its entry in the queue.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 struct Session {
@@ -85,8 +82,8 @@ impl SessionService {
         }
     }
 
-    /// Handles a client's request. During an election, either buffers the request for the next
-    /// leader or closes the client's connection.
+    /// Handles a client's request. During an election, buffers the request for the next leader, fails it
+    /// or closes the client's connection.
     pub fn handle_request(
         &mut self,
         client: ClientId,
@@ -106,6 +103,11 @@ impl SessionService {
                 ConnectionPolicy::KeepOpen => {
                     self.buffered_requests.push((client, request, request_sent_at));
                     MessageFate::Delayed
+                }
+                ConnectionPolicy::FailRequests => {
+                    let error = Message::Reply { reply: Reply::Unavailable, request_sent_at };
+                    context.send(SERVICE_NODE, Node::Client(client), error);
+                    MessageFate::Refused
                 }
                 ConnectionPolicy::Close => {
                     context.send(SERVICE_NODE, Node::Client(client), Message::ConnectionClosed);
@@ -179,11 +181,11 @@ impl SessionService {
         self.active_elections += 1;
         if self.active_elections == 1 {
             context.emit(SERVICE_NODE, EventKind::LeaderLost);
-            if self.rules.on_leader_loss == ConnectionPolicy::Close {
+            if self.rules.on_leader_loss != ConnectionPolicy::KeepOpen {
                 self.close_connections(context);
             }
         }
-        ELECTION_DURATION
+        self.rules.election_duration
     }
 
     /// Completes an election. The new leader extends every session and handles buffered requests.

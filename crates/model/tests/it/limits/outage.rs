@@ -47,7 +47,7 @@ fn outage_tolerance_counts_the_wait_in_the_queue_exactly_once() {
 #[test]
 fn outage_tolerance_is_unknown_if_recovery_depends_on_chance() {
     for query in [
-        "service=consul&renew=work&jitter=3319.345",
+        "service=consul&renew=on&jitter=3319.345&watch-retry=3",
         "service=zookeeper&work=0.2&lease=2.75&tick=0.177&max-session=0.827",
     ] {
         let limit = Limits::of(resolve_query(query).setup()).outage(OutageMode::Refuse);

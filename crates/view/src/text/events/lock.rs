@@ -73,6 +73,10 @@ impl Narrator<'_> {
                 let clock = if is_only_local { " by its own clock" } else { "" };
                 format!("{me}’s lease expires{clock}{caveat}.")
             }
+            LockAnnotation::WatchFailed { handled } => format!(
+                "{me}’s watch of the lock fails, so its library reports the lock as lost.{}",
+                unhandled_loss(me, handled)
+            ),
             LockAnnotation::LossDetected { handled, assumed } => {
                 self.log_lock_loss(me, handled, assumed)
             }
@@ -184,8 +188,7 @@ impl Narrator<'_> {
     }
 
     fn log_lock_loss(&self, me: ClientId, handled: bool, assumed: bool) -> String {
-        let ignored =
-            if handled { String::new() } else { format!(" Client {me} does not check for this.") };
+        let ignored = unhandled_loss(me, handled);
         let has_only_lease = matches!(self.setup.profile().protocol, Protocol::Keys(_))
             && self.setup.renewal_deadline().is_none();
         if assumed && has_only_lease {
@@ -239,4 +242,9 @@ pub(super) fn caption_lock(me: ClientId, annotation: LockAnnotation) -> Option<S
         }
         _ => return None,
     })
+}
+
+/// Returns the sentence, with a leading space, that says that a client ignores the report of a lost lock.
+fn unhandled_loss(me: ClientId, handled: bool) -> String {
+    if handled { String::new() } else { format!(" Client {me} does not check for this.") }
 }

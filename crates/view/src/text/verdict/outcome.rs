@@ -556,7 +556,7 @@ impl VerdictWriter<'_> {
             (WorkStopReason::Notified, _) => {
                 format!("its next request to {backend} shows that the lock is lost")
             }
-            (WorkStopReason::Errors, _) => format!("{backend} refuses its requests"),
+            (WorkStopReason::Errors, _) => "its watch of the lock fails".into(),
             (WorkStopReason::Disconnected, _) => format!("it is disconnected from {backend}"),
             (WorkStopReason::NoReply, _) => "storage does not reply to its write".into(),
         }

@@ -43,6 +43,7 @@ fn is_true(key: &str, sentence: &str, setup: &Setup) -> bool {
         (name::INTERVAL, _) => states(setup.interval),
         (name::DEADLINE, _) => states(setup.deadline),
         (name::RENEW_THRESHOLD, _) => states(setup.client_rules.keys().renewal_threshold),
+        (name::WATCH_RETRY, _) => states(setup.client_connection().watch_retry),
         (name::UNLOCK, _) => setup.workload.releases_early(),
         (name::SHUTDOWN, _) => says("do not") != setup.releases_at_shutdown,
         (name::CLIENTS, _) => says(&format!(" {} ", setup.clients.count())),
