@@ -159,8 +159,9 @@ impl ToleranceSearch {
     pub fn new(setup: &Setup, disruption: Disruption) -> ToleranceSearch {
         let lock = &baseline(setup);
         let margins = Margins::of(lock);
-        let is_random =
-            reconnects_at_random(lock) || (disruption.is_outage() && recovers_at_random(lock));
+        let is_random = reconnects_at_random(lock)
+            || (disruption.is_outage()
+                && (recovers_at_random(lock) || runs::lacks_work_margin(lock)));
         let margin = match disruption {
             Disruption::Pause => margins.pause,
             Disruption::Outage(OutageMode::Hang) => margins.outage,

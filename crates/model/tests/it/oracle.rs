@@ -104,6 +104,8 @@ const REGRESSIONS: &[&str] = &[
     "service=zookeeper&lease=2.466&deadline=2.283&latency=98&worst-backoff=on",
     // Jitter that makes the library give up just before the work ends.
     "service=consul&renew=work&work=3.105&latency=130&jitter=274",
+    // The same, if that much more work would outlast a lease that is renewed only until the write.
+    "service=consul&lease=19.856&renew=work&latency=1844.332&jitter=988.314&watch-retry=3",
     // A reconnection that fails just before the outage ends, on a slow network.
     "service=zookeeper&renew=work&work=138.44251&latency=728.381&tick=7.561",
     // A handover, whose renewal shifts the retries, to a holder that would renew anyway.

@@ -43,9 +43,9 @@ impl Evaluation {
         let required = self.required;
         let measurement = required.measure(requirement, &lock);
 
+        // Work that ends before the first renewal tolerates more.
+        let brief = RequiredValues { work: Some(Duration::ZERO), ..required };
         let depends_on_work = || {
-            // Work that ends before the first renewal tolerates more.
-            let brief = RequiredValues { work: Some(Duration::ZERO), ..required };
             if query.lacks_work() && lock.setup().profile().expires() {
                 !measurement.fails()
             } else {
@@ -53,6 +53,7 @@ impl Evaluation {
             }
         };
         let is_fault = matches!(requirement, Requirement::Pause | Requirement::Outage);
+        let has_unknown_work = is_fault && required.work.is_none();
         let may_be_job =
             query.unmodeled.contains(Unmodeled::Scheduler) && !query.lock.workload.repeats();
         let has_expiring_key = query.lock.library == Some(LibraryId::Laravel) && query.lock.once;
@@ -81,8 +82,14 @@ impl Evaluation {
             Err(UncheckedReason::TimerAlignment)
         } else if requirement == Requirement::FailoverTime && may_be_job && !measurement.fails() {
             Err(UncheckedReason::Unmodeled(Unmodeled::Scheduler))
-        } else if is_fault && required.work.is_none() && depends_on_work() {
+        } else if has_unknown_work && depends_on_work() {
             Err(UncheckedReason::UnknownWork)
+        } else if has_unknown_work
+            && measurement.fails()
+            && measurement.limit.duration == LimitValue::Impossible
+        {
+            // The miss is certain, but perhaps only long work loses the lock without a fault.
+            Ok(brief.measure(requirement, &lock))
         } else {
             Ok(measurement)
         }

@@ -154,16 +154,41 @@ fn with_queue_wait_as_work(run: &Setup) -> Option<Setup> {
 }
 
 /// Returns `run` with the [safety margin](Margins::work) of `lock` added to its work, or `None` if the
-/// end of the work cannot save the holder from an outage.
+/// end of the work cannot save the holder from an outage, or if the lease would not last that long.
 fn with_work_margin(run: &Setup, lock: &Setup, is_outage: bool) -> Option<Setup> {
+    if !is_outage {
+        return None;
+    }
+    with_longer_work(run, lock).filter(|longer| !longer.can_expire_without_fault())
+}
+
+/// Returns whether a renewing holder needs a [safety margin](Margins::work) on its work that cannot be
+/// simulated, so that no run covers an outage that jitter lets it notice just before its work ends.
+pub fn lacks_work_margin(lock: &Setup) -> bool {
+    let mut longer =
+        first_holders(lock, true).into_iter().filter_map(|run| with_longer_work(&run, lock));
+    longer
+        .any(|run| run.clients[A].renewal != RenewalPolicy::Never && run.can_expire_without_fault())
+}
+
+/// Returns `run` with the safety margin of `lock` added to its work, if the end of the work matters.
+fn with_longer_work(run: &Setup, lock: &Setup) -> Option<Setup> {
     let margin = Margins::of(lock).work;
     let end_matters =
         !run.workload.kind().is_leader() && run.clients[A].work < longest_deadline(run);
-    if !is_outage || margin.is_zero() || !end_matters {
+    if margin.is_zero() || !end_matters {
         return None;
     }
+
     let longer = run.map_clients(|_, client| ClientSetup { work: client.work + margin, ..client });
-    if longer.can_expire_without_fault() { None } else { Some(longer) }
+    if !longer.can_expire_without_fault() {
+        return Some(longer);
+    }
+    // The margin must not be what makes the lease expire, so renewals go on after the write.
+    Some(longer.map_clients(|_, client| match client.renewal {
+        RenewalPolicy::UntilWrite => ClientSetup { renewal: RenewalPolicy::Always, ..client },
+        RenewalPolicy::Never | RenewalPolicy::Always => client,
+    }))
 }
 
 /// Returns the longest disruption worth trying: a holder that tolerates this duration tolerates any
