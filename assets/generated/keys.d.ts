@@ -86,7 +86,7 @@ export interface Keys {
   "lock-delay"?: string | number;
   /** @deprecated Use `lock-delay`. */
   "lockdelay"?: Keys["lock-delay"];
-  /** How long a Consul holder retries its watch after an error, before it reports the lock as lost, in seconds. That is `MonitorRetries` times `MonitorRetryTime` in Go, and 3 for `consul lock`. */
+  /** How long a Consul holder retries its watch after an error, before it reports the lock as lost, in seconds. That is `MonitorRetries` times `MonitorRetryTime` in Go, and 3 for `consul lock`. A holder also gives up when its renewals have failed for a whole TTL, and one that does not renew retries nothing. */
   "watch-retry"?: string | number;
   /** Whether ShedLock uses the database’s clock (`usingDbTime`) instead of each client’s clock. */
   "db-time"?: boolean | "on" | "off";

@@ -35,7 +35,7 @@ pub enum Fact {
     LeaseRolledBack(Time),
     /// The lock that ends next belongs to a connection that this effect has kept silent for too long.
     KeepaliveTimedOut(Effect),
-    /// A holder's library stops retrying its renewal, and assumes that the lock is lost.
+    /// A holder's library stops retrying its renewal or its watch, and assumes that the lock is lost.
     RenewalAbandoned(ClientId, AbandonReason),
     /// The service denies a holder's renewal, but its library retries instead of reporting the loss.
     DenialIgnored(ClientId),
@@ -162,7 +162,7 @@ pub enum LeaseOrigin {
 pub enum AbandonReason {
     /// The renewal deadline has passed.
     Deadline,
-    /// The service keeps returning errors.
+    /// The holder's watch of the lock keeps failing.
     Errors,
     /// The library was about to try again, but the lease has expired by the client's clock.
     Expiry,

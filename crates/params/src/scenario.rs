@@ -151,9 +151,14 @@ impl Params {
         setup.with_faults(faults.filter_map(|_, fault| Some(setup.with_restart_delay(fault))))
     }
 
+    /// Returns whether `watch-retry` applies. In the model, renewals stand for the retries of the watch.
+    pub(crate) fn retries_watch(&self) -> bool {
+        self.has_option(ServiceOption::WatchRetry) && self.renews()
+    }
+
     /// Returns the service's connection with the settings that the URL states, if it states any.
     fn stated_connection(&self) -> Option<ClientConnection> {
-        if !self.has_option(ServiceOption::WatchRetry) || self.watch_retry.is_zero() {
+        if !self.retries_watch() || self.watch_retry.is_zero() {
             return None;
         }
         Some(ClientConnection { watch_retry: Some(self.watch_retry), ..self.profile().connection })

@@ -235,8 +235,8 @@ keys! {
         |params| params.has_option(ServiceOption::MaxSession), params.max_session, duration_or_auto, |value: Value| Some(value.duration());
     LOCK_DELAY "lock-delay" as "Lock-delay": ValueKind::SecondsOr(ranges::LOCK_DELAY, AUTO), "How long a lock stays unavailable after its holder fails, in seconds. `auto` is 0 for Chubby and 15 for Consul.",
         |params| params.has_option(ServiceOption::LockDelay), params.lock_delay, duration_or_auto, |value: Value| Some(value.duration());
-    WATCH_RETRY "watch-retry" as "A failed watch is retried for": ValueKind::Seconds(ranges::WATCH_RETRY), "How long a Consul holder retries its watch after an error, before it reports the lock as lost, in seconds. That is `MonitorRetries` times `MonitorRetryTime` in Go, and 3 for `consul lock`.",
-        |params| params.has_option(ServiceOption::WatchRetry), params.watch_retry, Value::Duration, Value::duration;
+    WATCH_RETRY "watch-retry" as "A failed watch is retried for": ValueKind::Seconds(ranges::WATCH_RETRY), "How long a Consul holder retries its watch after an error, before it reports the lock as lost, in seconds. That is `MonitorRetries` times `MonitorRetryTime` in Go, and 3 for `consul lock`. A holder also gives up when its renewals have failed for a whole TTL, and one that does not renew retries nothing.",
+        |params| params.retries_watch(), params.watch_retry, Value::Duration, Value::duration;
     DB_TIME "db-time" as "Use the database’s clock": ValueKind::Switch, "Whether ShedLock uses the database’s clock (`usingDbTime`) instead of each client’s clock.",
         |params| params.has_option(ServiceOption::DbTime), params.db_time, Value::Switch, Value::switch;
     POOL "pool" as "Connection pool": ValueKind::Choice(PoolMode::KEYWORDS), "The pool mode of PgBouncer in front of PostgreSQL. `session` is equivalent to no pool.",

@@ -535,7 +535,7 @@ pub enum WorkStopReason {
     HungRenewal,
     /// Its library has not heard from the service, and assumes that the lock is lost.
     Timeout,
-    /// The service answers its renewals with errors.
+    /// The service answers its watch of the lock with errors.
     Errors,
     /// The service tells it that the lock is lost.
     Notified,

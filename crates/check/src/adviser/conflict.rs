@@ -23,6 +23,15 @@ pub struct Conflict {
 impl Conflict {
     /// Finds the conflict in `required`, for which `lock` must have no fix.
     pub(super) fn of(lock: &Resolved, required: RequiredValues) -> Conflict {
+        if required.resets_connection_of(lock) {
+            let requirement = Requirement::Outage;
+            return Conflict {
+                requirement,
+                best: required.measure(requirement, lock),
+                lock: *lock,
+            };
+        }
+
         let patient = RequiredValues { failover_time: None, ..required };
         let tuning = Tuning::new(with_hold_and_attempts(lock, required));
         let lock = fastest(tuning, patient)

@@ -16,6 +16,9 @@ use crate::query::is_configurable;
 /// Returns the proposed settings, which equal `lock` if nothing is better, or `None` if no
 /// durations meet the requirements.
 pub fn propose(lock: &Resolved, required: RequiredValues) -> Option<Resolved> {
+    if required.resets_connection_of(lock) {
+        return None;
+    }
     let lock = &with_watch_retry(lock, required);
     with_longest_hold(lock, required).or_else(|| with_shorter_hold(lock, required))
 }

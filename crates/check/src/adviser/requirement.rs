@@ -344,6 +344,14 @@ impl RequiredValues {
         }
     }
 
+    /// Returns whether the required outage resets the connection to which `lock` is tied, so that no
+    /// setting can meet it.
+    pub fn resets_connection_of(self, lock: &Resolved) -> bool {
+        self.outage.is_some_and(|outage| !outage.is_zero())
+            && self.outage_modes.contains(&OutageMode::Refuse)
+            && !lock.setup().profile().has_lease()
+    }
+
     /// Returns the first requirement that `lock` does not meet.
     pub fn first_unmet(self, lock: &Resolved) -> Option<Requirement> {
         let can_fail = |requirement: &Requirement| match requirement {

@@ -255,7 +255,7 @@ pub fn describe_conflict(conflict: &Conflict, current: &Evaluation) -> String {
 
     if best.outage_mode == Some(OutageMode::Refuse) && !lock.setup().profile().has_lease() {
         return format!(
-            "No durations allow for {goal}, because the lock ends when its connection is reset. Make the work safe to repeat after that, and remove the requirement."
+            "No durations allow for {goal}, because the lock ends when its connection is reset. If your code copes with that, remove the requirement."
         );
     }
 

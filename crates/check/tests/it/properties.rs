@@ -49,6 +49,7 @@ const REGRESSIONS: &[&str] = &[
     "service=shedlock&workload=update&lease=5&renew=on&work=40&outage=7&wait=200&protects=effect",
     "library=redisson&workload=cron&lease=30&renew=off&every=300&work=0.1&skew=0",
     "service=redis&workload=cron&storage=conditional&lease=5&renew=on&every=300&interval=8&deadline=2&work=1&pause=12&outage=7",
+    "service=etcd&storage=idempotent&lease=5&interval=8&work=1&pause=30&protects=effect",
     "service=postgres&workload=leader&interval=8&pause=0&outage=20&wait=25",
     "service=redis&workload=cron&lease=5&renew=on&every=10&hold=3&interval=8&deadline=25&work=4&pause=30&outage=20",
     "service=zookeeper&workload=leader&lease=5&interval=8&deadline=9&work=0.1&pause=30&outage=20&protects=work",

@@ -83,14 +83,14 @@ impl OutageMode {
         OutageMode::ALL.iter().copied().find(|mode| mode.to_fault(Duration::ZERO).kind == kind)
     }
 
-    /// Returns the modes that have distinct effects on a service. `LoseState` is equivalent to
-    /// `Refuse`, and is omitted, if the service persists its locks or ties them to connections.
+    /// Returns the modes that have distinct effects on a service. If the service persists its
+    /// locks, `LoseState` is equivalent to `Refuse` and is omitted.
     pub fn supported_by(profile: &ServiceProfile) -> impl Iterator<Item = OutageMode> + use<> {
-        let loses_locks = profile.loses_locks_on_restart;
+        let persists_locks = profile.persists_locks();
         OutageMode::ALL
             .iter()
             .copied()
-            .filter(move |mode| *mode != OutageMode::LoseState || loses_locks)
+            .filter(move |mode| *mode != OutageMode::LoseState || !persists_locks)
     }
 }
 

@@ -118,8 +118,8 @@ impl Limits {
         worst.unwrap_or(OutageLimit { mode: OutageMode::Hang, limit })
     }
 
-    /// Returns the tolerance for one outage mode. A mode that the service does not
-    /// [distinguish](OutageMode::supported_by) counts as one in which requests are refused.
+    /// Returns the tolerance for one outage mode. If the service persists its locks, a restart
+    /// counts as an outage in which requests are refused.
     pub fn outage(&self, mode: OutageMode) -> Limit {
         let limit_for = |mode| self.outages.iter().find(|outage| outage.mode == mode).copied();
         limit_for(mode)

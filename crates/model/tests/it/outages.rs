@@ -54,10 +54,8 @@ fn restart_loses_lock_exactly_when_limits_predict_it() {
         ));
         let OutageLimit { mode, limit } = Limits::of(&trace.setup).worst_outage();
         let loses_state = ["redis", "redlock", "postgres"].contains(service);
-        // A refusal is enough to end a lock that is tied to its connection.
-        let fatal = if *service == "postgres" { OutageMode::Refuse } else { OutageMode::LoseState };
         assert_eq!(
-            (has_event(&trace, is_state_lost), mode == fatal),
+            (has_event(&trace, is_state_lost), mode == OutageMode::LoseState),
             (loses_state, loses_state),
             "{service}"
         );
@@ -97,8 +95,7 @@ fn restart_delay_extends_only_shorter_restarts() {
 fn advisory_lock_survives_hanging_requests_but_no_refusal() {
     let limits = Limits::of(&run_query("service=postgres&work=60").setup);
     assert_eq!(limits.outage(OutageMode::Hang).duration, LimitValue::Unbounded);
-    let OutageLimit { mode, limit } = limits.worst_outage();
-    assert_eq!((mode, limit.duration), (OutageMode::Refuse, LimitValue::Finite(seconds(0))));
+    assert_eq!(limits.outage(OutageMode::Refuse).duration, LimitValue::Finite(seconds(0)));
 
     let trace = run_query("service=postgres&work=5&scenario=outage&outage-mode=refuse&pause=0.1");
     assert_eq!(trace.outcome.lost_updates, 1);

@@ -48,7 +48,7 @@ impl FieldCondition {
 
 impl Params {
     /// Returns whether lock holders renew their lease.
-    pub(super) fn renews(&self) -> bool {
+    pub(crate) fn renews(&self) -> bool {
         self.renewal() != RenewalChoice::Off
     }
 

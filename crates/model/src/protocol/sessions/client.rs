@@ -430,7 +430,8 @@ impl SessionLock {
         };
 
         if !is_renewing || stops_renewing || now >= failing_since + retry_window {
-            context.report(Fact::RenewalAbandoned(self.id, AbandonReason::Errors));
+            let reason = if stops_renewing { AbandonReason::Expiry } else { AbandonReason::Errors };
+            context.report(Fact::RenewalAbandoned(self.id, reason));
             self.watch = Watch::Ended;
             return Some(LockEvent::Lost { assumed: true });
         }
