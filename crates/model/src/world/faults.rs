@@ -27,6 +27,12 @@ impl Actors<'_> {
             ) if duration == Some(Duration::ZERO) => {
                 return;
             }
+            // A restart that loses nothing is only a refusal.
+            (FaultKind::StateLossOutage, _)
+                if duration == Some(Duration::ZERO) && self.config.profile.persists_locks() =>
+            {
+                return;
+            }
 
             (FaultKind::Revoke, Target::Client(id)) => self.service.revoke(id, context),
             (FaultKind::ClockJump, Target::Client(id)) => {
