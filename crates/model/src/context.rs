@@ -11,7 +11,7 @@ use super::fault::{Anchor, Fault, FaultKind, Route, Start, Target};
 use super::message::{Envelope, Message, Reply, Request};
 use super::network::{MessageFault, Network};
 use super::node::{Attempt, ClientId, Node, ServerId};
-use super::protocol::{LockOptions, Transport};
+use super::protocol::{ClientConnection, Transport};
 use super::random::Random;
 use super::time::{Duration, Time};
 use crate::counter::counters;
@@ -110,8 +110,10 @@ pub struct Context<'a> {
     /// The true time.
     pub now: Time,
 
-    /// The lock options of client A. Every client has the same connection and timeouts.
-    pub options: &'a LockOptions,
+    /// How every client connects to the lock service.
+    pub connection: &'a ClientConnection,
+    /// The request timeout of `connection` with the run's renewal deadline.
+    pub request_timeout: Duration,
     /// The network that connects the actors.
     pub network: &'a mut Network,
     /// The random number generator.
@@ -185,7 +187,8 @@ impl Context<'_> {
     pub fn with_observer<'a>(&'a mut self, observer: &'a mut dyn Observer) -> Context<'a> {
         Context {
             now: self.now,
-            options: self.options,
+            connection: self.connection,
+            request_timeout: self.request_timeout,
             network: self.network,
             random: self.random,
             event_queue: self.event_queue,
@@ -319,7 +322,7 @@ impl Context<'_> {
             | (_, Transport::Ideal) => {}
             (_, Transport::LongLived) if delay.is_none() => {
                 self.network.silence(client);
-                if let Some(timeout) = self.options.connection.silence_timeout {
+                if let Some(timeout) = self.connection.silence_timeout {
                     let target = Target::Message(client, route);
                     let end = ScheduledEvent::FaultEnds(FaultKind::MessageLoss, target);
                     self.event_queue.schedule(self.now + timeout, end);
@@ -327,7 +330,7 @@ impl Context<'_> {
             }
             (_, Transport::ReplacedOnTimeout) => self.stall(client, envelope),
             (Message::Request { .. }, Transport::PerRequest) => {
-                return delay.filter(|delay| *delay < self.options.request_timeout);
+                return delay.filter(|delay| *delay < self.request_timeout);
             }
             (_, Transport::LongLived | Transport::PerRequest) => {}
         }

@@ -45,7 +45,7 @@ use crate::counter::counters;
 struct RunConfig {
     setup: Setup,
     profile: ServiceProfile,
-    /// The lock options of client A.
+    /// The lock options of client A, whose connection and timeouts are those of every client.
     options: LockOptions,
     /// The cached result of [`Setup::can_expire_without_fault`].
     can_expire_without_fault: bool,
@@ -339,7 +339,8 @@ impl World {
     ) -> T {
         let mut context = Context {
             now: self.now,
-            options: &self.config.options,
+            connection: &self.config.options.connection,
+            request_timeout: self.config.options.request_timeout,
             network: &mut self.network,
             random: &mut self.random,
             event_queue: &mut self.event_queue,
