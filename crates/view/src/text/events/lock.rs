@@ -73,10 +73,7 @@ impl Narrator<'_> {
                 let clock = if is_only_local { " by its own clock" } else { "" };
                 format!("{me}’s lease expires{clock}{caveat}.")
             }
-            LockAnnotation::WatchFailed { handled } => format!(
-                "{me}’s watch of the lock fails, so its library reports the lock as lost.{}",
-                unhandled_loss(me, handled)
-            ),
+            LockAnnotation::WatchFailed { handled } => log_failed_watch(me, handled),
             LockAnnotation::LossDetected { handled, assumed } => {
                 self.log_lock_loss(me, handled, assumed)
             }
@@ -242,6 +239,11 @@ pub(super) fn caption_lock(me: ClientId, annotation: LockAnnotation) -> Option<S
         }
         _ => return None,
     })
+}
+
+fn log_failed_watch(me: ClientId, handled: bool) -> String {
+    let ignored = unhandled_loss(me, handled);
+    format!("{me}’s watch of the lock fails, so its library reports the lock as lost.{ignored}")
 }
 
 /// Returns the sentence, with a leading space, that says that a client ignores the report of a lost lock.
