@@ -180,7 +180,8 @@ impl Assumption {
             (AlignedTimers | TimersWithinHold(_), Some(other)) => {
                 rerun(other) == OutcomeClass::Duplicated
             }
-            // A restart also refuses requests, which is not what this assumption is about.
+            // A restart also refuses requests, which is not what this assumption is about. Without a
+            // lease, the refusal itself ends the lock.
             (NoRestart, Some(other)) if run.setup().profile().has_lease() => {
                 let refusing = with_outages(run.setup(), FaultKind::RefusingOutage);
                 ![outcome.class(), rerun(refusing)].contains(&rerun(other))

@@ -5,7 +5,7 @@ use std::ops::RangeInclusive;
 use crate::enumerable::enumerable;
 use crate::time::{Duration, Time};
 
-/// The duration of a leader election in etcd, ZooKeeper and Chubby.
+/// The duration of a leader election in etcd, also behind Kubernetes, and in ZooKeeper and Chubby.
 pub(crate) const QUICK_ELECTION: Duration = Duration::from_secs(1);
 
 /// The protocol between clients and lock servers.

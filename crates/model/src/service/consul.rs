@@ -30,8 +30,8 @@ const BLOCKING_QUERY_TIMEOUT: Duration = Duration::from_secs(300);
 ///   until the lock is released. With `MonitorRetries`, it first retries the query, which
 ///   `consul lock` does for 3 s ([`ClientConnection::watch_retry`]).
 /// - A renewal that fails is retried only until a TTL has passed since the last success.
-/// - The servers replace a failed leader after 5 to 10 s, with the default `raft_multiplier` of 5. The
-///   model takes 10 s, during which every request and watch fails.
+/// - The servers replace a failed leader after 5 to 10 s. The model takes 10 s, during which every
+///   request and watch fails.
 /// - The token is the key's `ModifyIndex` at the grant. `LockIndex` is not a valid token, because
 ///   it resets when the key is deleted.
 ///

@@ -1,5 +1,7 @@
 //! Measures a lock against each requirement, or finds the reason why that is not possible.
 
+use std::cell::LazyCell;
+
 use locksim_model::limits::LimitValue;
 use locksim_model::{Duration, JobTrigger};
 use locksim_params::library::LibraryId;
@@ -44,12 +46,14 @@ impl Evaluation {
         let measurement = required.measure(requirement, &lock);
 
         // Work that ends before the first renewal tolerates more.
-        let brief = RequiredValues { work: Some(Duration::ZERO), ..required };
+        let with_brief_work = LazyCell::new(|| {
+            RequiredValues { work: Some(Duration::ZERO), ..required }.measure(requirement, &lock)
+        });
         let depends_on_work = || {
             if query.lacks_work() && lock.setup().profile().expires() {
                 !measurement.fails()
             } else {
-                measurement.fails() && !brief.measure(requirement, &lock).fails()
+                measurement.fails() && !with_brief_work.fails()
             }
         };
         let is_fault = matches!(requirement, Requirement::Pause | Requirement::Outage);
@@ -89,7 +93,7 @@ impl Evaluation {
             && measurement.limit.duration == LimitValue::Impossible
         {
             // The miss is certain, but perhaps only long work loses the lock without a fault.
-            Ok(brief.measure(requirement, &lock))
+            Ok(*with_brief_work)
         } else {
             Ok(measurement)
         }

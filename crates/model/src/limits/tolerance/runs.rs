@@ -165,10 +165,13 @@ fn with_work_margin(run: &Setup, lock: &Setup, is_outage: bool) -> Option<Setup>
 /// Returns whether a renewing holder needs a [safety margin](Margins::work) on its work that cannot be
 /// simulated, so that no run covers an outage that jitter lets it notice just before its work ends.
 pub fn lacks_work_margin(lock: &Setup) -> bool {
-    let mut longer =
-        first_holders(lock, true).into_iter().filter_map(|run| with_longer_work(&run, lock));
-    longer
-        .any(|run| run.clients[A].renewal != RenewalPolicy::Never && run.can_expire_without_fault())
+    if Margins::of(lock).work.is_zero() {
+        return false;
+    }
+    let runs = first_holders(lock, true);
+    runs.iter().filter_map(|run| with_longer_work(run, lock)).any(|longer| {
+        longer.clients[A].renewal != RenewalPolicy::Never && longer.can_expire_without_fault()
+    })
 }
 
 /// Returns `run` with the safety margin of `lock` added to its work, if the end of the work matters.

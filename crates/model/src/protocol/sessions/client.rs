@@ -137,13 +137,14 @@ impl SessionLock {
             self.disconnect(context);
             return;
         }
-        self.retry_at = Some(context.now + self.options.reply_timeout());
+        let retry_at = context.now + self.options.reply_timeout();
+        self.retry_at = Some(retry_at);
         let timer = if self.options.is_blocking {
             Timer::Acquire
         } else {
             Timer::RequestTimeout(context.now)
         };
-        context.set_timer(self.id, context.now + self.options.reply_timeout(), timer);
+        context.set_timer(self.id, retry_at, timer);
         self.send(request, context);
     }
 
@@ -645,8 +646,9 @@ impl SessionLock {
             return;
         }
         self.renewal_sent_at = Some(context.now);
-        self.renew_at = Some(context.now + self.options.reply_timeout());
-        context.set_timer(self.id, context.now + self.options.reply_timeout(), Timer::Renew);
+        let retry_at = context.now + self.options.reply_timeout();
+        self.renew_at = Some(retry_at);
+        context.set_timer(self.id, retry_at, Timer::Renew);
         let renewal = Request::Renew(LockValue::default());
         self.send(if self.has_orphaned_node { Request::Get } else { renewal }, context);
     }

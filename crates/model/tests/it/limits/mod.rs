@@ -198,7 +198,8 @@ fn limits_hold_if_lease_expires_exactly_at_a_scan() {
 fn each_limit_is_demonstrated_by_its_example_run() {
     for params in sample(any_setups()).take(sweep::input_count(600)) {
         let lock = params.resolve();
-        let (limits, query) = (Limits::of(lock.setup()), lock.print());
+        let limits = Limits::of(lock.setup());
+        let query = lock.print();
         assert!(
             limits
                 .loss

@@ -38,7 +38,8 @@ fn job_that_pauses_after_a_minority_of_the_replies_has_no_lock_to_lose() {
 
 #[test]
 fn first_holder_and_waiter_survive_pause_within_limit_at_every_step() {
-    let (mut tried, mut failures) = (0, Vec::new());
+    let mut tried = 0;
+    let mut failures = Vec::new();
     let regressions = [
         "library=node-redlock&scenario=custom&lease=2&renew=work&work=1&hold=2.25&renew-threshold=3.1\
          &latency=250&worst-backoff=on&tries=unlimited",
