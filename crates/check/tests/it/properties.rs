@@ -55,6 +55,7 @@ const REGRESSIONS: &[&str] = &[
     "service=zookeeper&workload=leader&lease=5&interval=8&deadline=9&work=0.1&pause=30&outage=20&protects=work",
     "service=kubernetes&workload=update&storage=idempotent&lease=15&interval=8&deadline=2&work=200&pause=0&skew=0&wait=8&protects=effect",
     "service=kubernetes&workload=update&storage=idempotent&lease=45&renew=on&shutdown=release&work=40&pause=30&outage=20&wait=60&acquire=3&protects=effect",
+    "service=chubby&workload=cron&lease=60&renew=off&every=60&hold=90&work=4&pause=1&skew=2",
 ];
 
 /// The advice for 20 random queries per library and per service, or for a sample of those queries,

@@ -18,7 +18,9 @@ fn first_holders(lock: &Setup, is_outage: bool) -> Vec<Setup> {
     let instant = lock.max_latency().is_zero().then_some(Setup { latency: Duration::ZERO, ..run });
     let latencies = [Some(run), instant].into_iter().flatten();
     let behaviors = latencies.flat_map(|run| [Some(run), with_a_behaving_like_b(&run)]).flatten();
-    behaviors.flat_map(|run| [with_min_hold_as_work(&run), Some(run)]).flatten().collect()
+    let holds =
+        |run| [with_min_hold_as_work(&run), Some(run), with_immediate_release(&run, is_outage)];
+    behaviors.flat_map(holds).flatten().collect()
 }
 
 /// Returns the runs into which a disruption is injected. They vary the holder's behavior and its
@@ -129,6 +131,16 @@ fn with_min_hold_as_work(run: &Setup) -> Option<Setup> {
 
     let without_hold = Setup { workload: run.workload.without_min_hold(), ..*run };
     Some(without_hold.map_clients(|_, client| ClientSetup { work: client.work + hold, ..client }))
+}
+
+/// Returns the run without its minimum hold, if that can outlast the lease. A lock has to last through
+/// a pause until its release would arrive, and deferring the release must not count as tolerating more.
+fn with_immediate_release(run: &Setup, is_outage: bool) -> Option<Setup> {
+    let can_outlast_lease = run.workload.min_hold() + run.latency * 2 >= run.granted_lease();
+    if is_outage || !can_outlast_lease || run.workload.min_hold().is_zero() {
+        return None;
+    }
+    Some(Setup { workload: run.workload.without_min_hold(), ..*run })
 }
 
 /// Returns a run with extra work that stands in for time spent in the wait queue. A waiter also
