@@ -77,7 +77,7 @@ pub struct KeyGroup {
 }
 
 /// All URL parameters, grouped by topic. The most commonly used group comes first.
-pub const KEY_GROUPS: [KeyGroup; 6] = [
+pub const KEY_GROUPS: [KeyGroup; 7] = [
     KeyGroup {
         title: "Common keys",
         keys: "service scenario storage lease pause work library workload",
@@ -87,12 +87,16 @@ pub const KEY_GROUPS: [KeyGroup; 6] = [
         keys: "clients renew interval deadline check abort fence-reads retry-work hold unlock shutdown every schedule renew-threshold manager",
     },
     KeyGroup {
+        title: "A client’s connection",
+        keys: "request-timeout silence-timeout reconnect request-retries renew-retry watch-retry",
+    },
+    KeyGroup {
         title: "Faults and timing",
         keys: "faults pause-at outage-mode client-a starts latency jitter seed clock slew",
     },
     KeyGroup {
         title: "Service options",
-        keys: "recheck tick max-session lock-delay watch-retry sequencer token release extend lag retry tries max-wait once worst-backoff restart nodes pool keepalive db-time",
+        keys: "recheck tick max-session lock-delay sequencer token release extend lag retry tries max-wait once worst-backoff restart nodes pool keepalive db-time",
     },
     KeyGroup {
         title: "Display",

@@ -32,6 +32,7 @@ const HARNESS_PACKAGES: &[Package] = &[
     ("python3-pip", "/usr/bin/pip3"),
     ("default-jdk-headless", "javac"),
     ("maven", "mvn"),
+    ("pyflakes3", "pyflakes3"),
 ];
 
 /// The clients that the conformance suite runs. They cover every language except Go and need
@@ -62,6 +63,10 @@ pub fn run(sh: &Shell, arguments: &[String]) -> Result<()> {
 fn harness<'a>(sh: &'a Shell, arguments: &[String]) -> Result<Cmd<'a>> {
     require_platform()?;
     let mut harness = cmd!(sh, "cargo run --locked --package locksim-harness -- {arguments...}");
+    if arguments == ["lint"] {
+        require_servers(sh)?;
+        tools::require_npm_packages(sh, "tests/lint")?;
+    }
     if let [command, rest @ ..] = arguments
         && ["clients", "fuzz", "replay"].contains(&command.as_str())
         && !rest.iter().any(|argument| argument == "--help" || argument == "-h")
@@ -106,7 +111,7 @@ fn conda_packages(sh: &Shell) -> Result<PathBuf> {
     })
 }
 
-/// Tests the harness, then runs a sample of the cases against real servers.
+/// Tests the harness, runs a sample of the cases against real servers, and lints the example clients.
 pub fn test(sh: &Shell) -> Result<()> {
     require_platform()?;
     require_servers(sh)?;
@@ -115,7 +120,14 @@ pub fn test(sh: &Shell) -> Result<()> {
     })?;
     let arguments = ["clients", "--sample"].into_iter().chain(SAMPLE_CLIENTS);
     let sample = harness(sh, &arguments.map(String::from).collect::<Vec<_>>())?;
-    step("Real lock services", |log| log.run(sample))
+    step("Real lock services", |log| log.run(sample))?;
+
+    ensure!(
+        which("go").is_ok(),
+        MissingPrerequisite("the lints of the example clients need Go: https://go.dev/dl".into())
+    );
+    let lint = harness(sh, &["lint".into()])?;
+    step("Example client lints", |log| log.run(lint))
 }
 
 /// Runs the recommended code snippets against real servers and emulators.

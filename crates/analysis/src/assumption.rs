@@ -257,7 +257,9 @@ impl Assumption {
     /// Returns whether a run gets to the point at which the assumption applies.
     pub(crate) fn takes_effect(self, run: &Run) -> bool {
         use Assumption::*;
-        use FaultKind::{ClockJump, Crash, Failover, Outage, Pause, RefusingOutage, SplitBrain};
+        use FaultKind::{
+            ClockJump, Crash, DroppingOutage, Failover, Outage, Pause, RefusingOutage, SplitBrain,
+        };
         let setup = run.setup();
         let service = setup.service.kind();
         let causes = &run.trace.causes;
@@ -312,7 +314,7 @@ impl Assumption {
                     .any(|tenure| tenure.end.is_some_and(|end| end.outage.is_some()));
                 !expires_anyway
                     && !setup.profile().persists_locks()
-                    && hits_holder(&[Outage, RefusingOutage])
+                    && hits_holder(&[Outage, RefusingOutage, DroppingOutage])
             }
             FullGracePeriod => {
                 setup.profile().has_grace_period()

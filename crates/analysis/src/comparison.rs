@@ -100,6 +100,9 @@ fn normalize_event(kind: EventKind) -> EventKind {
         EventKind::SplitBrainBegan { client, .. } => {
             EventKind::SplitBrainBegan { client, duration: None }
         }
+        EventKind::StillDisconnected { cause, .. } => {
+            EventKind::StillDisconnected { cause, until: Time::NEVER }
+        }
         EventKind::ServerDown { .. } => EventKind::ServerDown { downtime: None },
         EventKind::Partitioned { server, .. } => EventKind::Partitioned { server, duration: None },
         EventKind::MessageDelayed { route, topic, by } => {

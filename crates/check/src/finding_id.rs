@@ -117,11 +117,9 @@ impl FindingId {
             StatedValueDiffers | LockNotNeeded | UnfencedWrites | NotIdempotent
             | WaitConsumesLease | SlowRelease | LowMargin | HoldEqualsPeriod | JobCanRepeat
             | ClientClocks | UncheckedRelease | UncheckedRenewal | ReleaseBeforeCommit
-            | SlowFailover => Severity::Warning,
-            WaiterGivesUp | SkippedJobs | OrphanedChildProcess | LockLostInFailover
-            | WorkAfterLockLoss | LateStepDown | StepDownOnDisconnect | HungHolder => {
-                Severity::Note
-            }
+            | SlowFailover | LockLostInFailover => Severity::Warning,
+            WaiterGivesUp | SkippedJobs | OrphanedChildProcess | WorkAfterLockLoss
+            | LateStepDown | StepDownOnDisconnect | HungHolder => Severity::Note,
         }
     }
 

@@ -20,7 +20,7 @@ use locksim_analysis::assumption::{Assumption, LimitKind};
 use locksim_model::fault::SearchTier;
 use locksim_model::limits::{DataLoss, Limit, LimitValue, Limits, OutageLimit};
 use locksim_model::search::{Bounds, FaultKinds, Search};
-use locksim_model::{FaultKind, Property};
+use locksim_model::{FaultKind, Property, Setup};
 use locksim_params::alias::Scope;
 use locksim_params::search::{parse_kinds, parse_max_faults, parse_property};
 use locksim_params::{KEYS, Keyword, Query, ResolvedQuery, extract_query};
@@ -274,11 +274,22 @@ fn replace_nbsp(text: &str) -> String {
 }
 
 fn limits(query: &ResolvedQuery, format: Format) -> String {
-    let limits = Limits::of(query.run().setup());
+    let mut limits = Limits::of(query.run().setup());
+    // No real client recovers from an outage as the ideal connection does.
+    let real = query.run().with_real_connection();
+    if real != *query.run() {
+        limits.outages = OutageLimit::all(real.setup());
+    }
     match format {
         Format::Text => limits_text(query, &limits),
         Format::Json => limits_json(query, &limits),
     }
+}
+
+/// Returns the query string of a witness, which may have the connection of the service's usual client.
+fn witness_query(query: &ResolvedQuery, witness: &Setup) -> Option<String> {
+    let run = query.run();
+    run.query_for(witness).or_else(|| run.with_real_connection().query_for(witness))
 }
 
 /// Formats `limits` as a table, followed by the assumptions that they depend on.
@@ -288,7 +299,7 @@ fn limits_text(query: &ResolvedQuery, limits: &Limits) -> String {
     for row in limit_rows(limits, lock) {
         text += &format!("  {:<42}{}\n", row.question, row.answer);
         if let Some(witness) = row.witness
-            && let Some(witness_query) = query.run().query_for(&witness)
+            && let Some(witness_query) = witness_query(query, &witness)
         {
             text += &format!("    locksim run '{witness_query}'\n");
         }
@@ -315,7 +326,7 @@ fn limits_text(query: &ResolvedQuery, limits: &Limits) -> String {
 
 /// Formats `limits` as a JSON object, in which each limit has its witness and its assumptions.
 fn limits_json(query: &ResolvedQuery, limits: &Limits) -> String {
-    let witness_query = |witness| query.run().query_for(&witness);
+    let witness_query = |witness| witness_query(query, &witness);
     let value = |Limit { duration, witness }| match duration {
         LimitValue::Finite(duration) => {
             json!({ "us": duration, "witness": witness_query(witness) })

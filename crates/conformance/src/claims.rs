@@ -174,12 +174,12 @@ pub const CLAIMS: &[Claim] = &[
     },
     Claim {
         statement: "A lock on four of five servers survives one clock jump",
-        query: "library=redsync&nodes=5&tries=200&work=3&starts=0,2&faults=partition:A-redis5:0,jump:redis4:work:8",
+        query: "library=redsync&nodes=5&tries=200&work=3&starts=0,2&request-timeout=0.5&request-retries=0&faults=partition:A-redis5:0,jump:redis4:work:8",
         evidence: Stored("AB"),
     },
     Claim {
         statement: "Two clock jumps break a lock on four of five servers",
-        query: "library=redsync&nodes=5&tries=200&work=3&starts=0,2&faults=partition:A-redis5:0,jump:redis3:work:8,jump:redis4:work:8",
+        query: "library=redsync&nodes=5&tries=200&work=3&starts=0,2&request-timeout=0.5&request-retries=0&faults=partition:A-redis5:0,jump:redis3:work:8,jump:redis4:work:8",
         evidence: Lost('A'),
     },
     Claim {

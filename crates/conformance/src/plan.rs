@@ -9,7 +9,7 @@ use locksim_model::{
     ClientId, Duration, Extent, Fault, FaultKind, OutageMode, Setup, Start, Target, Time,
 };
 use locksim_params::library::{LibraryId, LibrarySpec, Remedy, Variant};
-use locksim_params::{Params, Resolved};
+use locksim_params::{Params, Resolved, Scenario};
 
 use super::clients::{Case, Prediction, RenewalPhase, Timeline};
 use crate::claims::{CLAIMS, Claim};
@@ -43,6 +43,7 @@ pub fn cases(library: &LibrarySpec) -> Vec<Case> {
     if let Some(advice) = advice_cases(library) {
         cases.extend(advice);
     }
+    cases.extend(outage_fix_cases(library).into_iter().flatten());
     if library.id == LibraryId::ShedLock
         && let Some(aligned) = aligned_timer_cases()
     {
@@ -109,14 +110,9 @@ fn variant_cases(library: &LibrarySpec, variant: &Variant) -> Vec<Case> {
     }
 
     for OutageLimit { mode, limit } in limits.outages {
-        let description = match mode {
-            OutageMode::Hang => "Requests hang",
-            OutageMode::Refuse => "Requests are refused",
-            OutageMode::LoseState => "Servers lose their keys and are unavailable",
-        };
         for (duration, label) in probe_durations(limit, lease) {
             add_fault_case(
-                format!("{description} for {duration} s ({label})"),
+                format!("{} for {duration} s ({label})", describe_outage(mode)),
                 mode.to_fault(duration),
                 RenewalPhase::Due,
             );
@@ -134,6 +130,15 @@ fn variant_cases(library: &LibrarySpec, variant: &Variant) -> Vec<Case> {
         RenewalPhase::Due,
     );
     cases
+}
+
+fn describe_outage(mode: OutageMode) -> &'static str {
+    match mode {
+        OutageMode::Hang => "Requests hang",
+        OutageMode::Refuse => "Requests are refused",
+        OutageMode::Drop => "Connections go silent",
+        OutageMode::LoseState => "Servers lose their keys and are unavailable",
+    }
 }
 
 /// Returns the renewal phase in which a pause is most likely to cost the holder its lock. This is
@@ -207,6 +212,48 @@ pub fn advice_cases(library: &LibrarySpec) -> Option<[Case; 2]> {
             run.edit(|params| params.latency = Duration::from_millis(4)),
         )
     }))
+}
+
+/// Returns, for each form of an outage that a lock is required to tolerate, one case with the default
+/// client and one with the settings that `locksim check` proposes.
+pub fn outage_fix_cases(library: &LibrarySpec) -> Vec<[Case; 2]> {
+    let settings = match library.id {
+        LibraryId::Etcd => "library=etcd&workload=leader&lease=10&outage=4",
+        LibraryId::ClientGo => "library=client-go&lease=8&interval=1&deadline=5&outage=3",
+        LibraryId::Redisson => "library=redisson&lease=9&work=1h&outage=3",
+        LibraryId::NodeRedlock => {
+            "library=node-redlock&renew=on&lease=6&tries=200&work=1h&outage=2"
+        }
+        _ => return Vec::new(),
+    };
+    let (original, _) = CheckQuery::parse(settings);
+    let Some(fixed) = assess(&original).proposed else { return Vec::new() };
+    let outage = original.requirements.outage.unwrap_or_default();
+
+    let case = |mode: OutageMode, title: &str, query: &CheckQuery| {
+        let idle = query.run().edit(|params| {
+            params.latency = Duration::from_millis(4);
+            params.scenario = Scenario::Custom;
+            // The checker is told of long work, so that no lease outlasts it. A run needs less.
+            if !params.workload.is_leader() {
+                params.work = params.lease + Duration::from_secs(3);
+            }
+        });
+        let long_enough = Setup { min_duration: idle.setup().granted_lease(), ..*idle.setup() };
+        let start = Start::At(renewal_time(&long_enough, RenewalPhase::Due));
+        let run =
+            idle.edit(|params| params.faults = [mode.to_fault(outage).with_start(start)].into());
+        let title = format!("{} for {outage} s, {title}", describe_outage(mode));
+        let case = Case::from_snippet("Recommendation for an outage", &title, run);
+        Case { renewal_phase: Some(RenewalPhase::Due), ..case }
+    };
+    let pair = |mode| {
+        [
+            case(mode, "with the default client", &original),
+            case(mode, "after the fix", &fixed.query),
+        ]
+    };
+    [OutageMode::Refuse, OutageMode::Hang, OutageMode::Drop].map(pair).into()
 }
 
 /// Returns the cases of a fix that meets its failover time of 12 s only if the instances’ timers stay

@@ -114,7 +114,7 @@ async fn cached_dir(
 }
 
 /// Installs the packages pinned by a client's manifest, and returns their directory.
-async fn install_dependencies(sources: &ClientSources) -> Result<PathBuf> {
+pub async fn install_dependencies(sources: &ClientSources) -> Result<PathBuf> {
     let (manifests, program, arguments): (&[&str], _, &[&str]) = match sources.language {
         Language::Go => (&["go.mod", "go.sum"], "go", &["mod", "download"]),
         Language::Java => {

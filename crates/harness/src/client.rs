@@ -14,7 +14,8 @@ use locksim_conformance::trigger::Breakpoint;
 use locksim_model::ClientId;
 use locksim_model::event::Period;
 use locksim_model::protocol::Protocol;
-use locksim_params::Resolved;
+use locksim_params::library::LibraryId;
+use locksim_params::{ConnectionParams, Params, Resolved};
 use rustix::io::Errno;
 use rustix::process::{
     Pid, Signal, WaitId, WaitIdOptions, getpgid, kill_process, kill_process_group, waitid,
@@ -63,7 +64,7 @@ impl ExampleProcess {
         let resolved = case.resolved();
         let folder = sandbox.create_dir("client")?;
         let mut proxies = Vec::new();
-        for server in backend.addresses() {
+        for server in backend.addresses().repeat(addresses_per_server(resolved.params())) {
             proxies.push(
                 Proxy::open(sandbox.allocate_address(), server, to_std(resolved.setup().latency))
                     .await?,
@@ -241,6 +242,19 @@ fn environment(
         ("LOCK_QUERY", Some(case.query.clone())),
     ];
     all.into_iter().filter_map(|(name, value)| Some((name, value?))).collect()
+}
+
+/// Returns under how many addresses a client knows each server. Patroni tries each member of etcd once,
+/// so one server stands in for as many members as it has attempts.
+fn addresses_per_server(params: &Params) -> usize {
+    match (params.library, params.effective_connection().request_retries) {
+        (Some(LibraryId::Patroni), Some(retries))
+            if retries != ConnectionParams::UNLIMITED_RETRIES =>
+        {
+            retries as usize + 1
+        }
+        _ => 1,
+    }
 }
 
 /// What the harness does when a client's call to its library returns without acquiring the lock.

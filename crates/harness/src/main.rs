@@ -14,6 +14,7 @@ mod build;
 mod campaign;
 mod cases;
 mod client;
+mod lint;
 mod proxy;
 mod recorder;
 mod run;
@@ -48,6 +49,8 @@ enum Command {
         /// A file that `fuzz` has written.
         file: PathBuf,
     },
+    /// Lint the example clients, with the default and with the tuned connection.
+    Lint,
     #[command(hide = true, name = sandbox::JANITOR_SUBCOMMAND)]
     Janitor { folder: PathBuf },
 }
@@ -58,6 +61,7 @@ fn main() -> ExitCode {
         Command::Fuzz(options) => block_on(campaign::fuzz(options)),
         Command::Replay { link } => block_on(campaign::replay(&link)),
         Command::Judge { file } => campaign::judge(file),
+        Command::Lint => block_on(lint::run()),
         Command::Janitor { folder } => sandbox::run_janitor(&folder),
     };
     match result {

@@ -56,8 +56,8 @@ struct ProxyState {
     generation: watch::Sender<u64>,
     /// Whether the listener is closed, so that connections are refused.
     refusing: watch::Sender<bool>,
-    /// Whether requests are silently dropped. Once a connection has lost a request, it loses all
-    /// later requests too.
+    /// Whether requests are silently dropped. Once a connection has lost a request, it is silent in
+    /// both directions.
     blackholing: AtomicBool,
     /// A channel that receives the data from the client before it is forwarded.
     requests: broadcast::Sender<Vec<u8>>,
@@ -259,15 +259,14 @@ async fn forward(
         closed_during_partition.store(*state.partitions.borrow() > 0, Relaxed);
     };
     let write = async {
-        let mut is_blackholed = false;
         while let Some((due, chunk)) = arriving.recv().await {
             sleep_until(due).await;
             wait_until_healed(state).await;
             if closed_during_partition.load(Relaxed) {
                 break;
             }
-            is_blackholed |= from_client && state.blackholing.load(Relaxed);
-            if !is_blackholed && to.write_all(&chunk).await.is_err() {
+            is_silent.fetch_or(from_client && state.blackholing.load(Relaxed), Relaxed);
+            if !is_silent.load(Relaxed) && to.write_all(&chunk).await.is_err() {
                 return;
             }
         }

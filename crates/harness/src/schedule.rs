@@ -4,7 +4,6 @@ use anyhow::{Result, bail};
 use locksim_conformance::clients::{Case, RenewalPhase};
 use locksim_conformance::trigger::Trigger;
 use locksim_model::fault::ClockDirection;
-use locksim_model::protocol::Transport;
 use locksim_model::{
     Anchor, ClientId, Duration, Fault, FaultKind, Route, ServerId, ServiceKind, Start, Target,
 };
@@ -44,7 +43,7 @@ pub enum Operation {
     SetClientClock(ClientId, ClockDirection, Duration),
     /// Holds traffic back and delivers it when the partition heals.
     Partition(Link, Edge),
-    /// Drops requests, so that they never get a reply.
+    /// Makes each connection that carries a request go silent for good.
     Blackhole(Link, Edge),
     Refuse(Link, Edge),
     DelayNext(Link, Direction, Duration),
@@ -136,9 +135,13 @@ fn fault_steps(case: &Case, fault: &Fault) -> Result<Vec<TimedOperation>> {
                 Operation::DelayNext(link, direction, delay)
             }))
         }
-        (FaultKind::Outage | FaultKind::RefusingOutage | FaultKind::StateLossOutage, _) => {
-            outage_steps(case, fault)
-        }
+        (
+            FaultKind::Outage
+            | FaultKind::RefusingOutage
+            | FaultKind::DroppingOutage
+            | FaultKind::StateLossOutage,
+            _,
+        ) => outage_steps(case, fault),
         (FaultKind::Restart, Target::Server(server)) => restart_steps(case, fault, server),
         (FaultKind::Revoke, Target::Client(client)) => now(Operation::Revoke(client)),
         (FaultKind::Failover, _) => now(Operation::Failover),
@@ -171,14 +174,9 @@ fn restart_steps(case: &Case, fault: &Fault, server: ServerId) -> Vec<TimedOpera
 
 fn outage_steps(case: &Case, fault: &Fault) -> Vec<TimedOperation> {
     let setup = *case.resolved().setup();
-    // A blackholed connection never recovers, so the library has to replace it on a timeout.
-    let replaces_connections = match setup.client_connection().transport {
-        Transport::ReplacedOnTimeout | Transport::PerRequest => true,
-        Transport::Ideal | Transport::LongLived => false,
-    };
     let operation = match fault.kind {
-        FaultKind::Outage if replaces_connections => Operation::Blackhole,
         FaultKind::Outage => Operation::Partition,
+        FaultKind::DroppingOutage => Operation::Blackhole,
         _ => Operation::Refuse,
     };
     let links = setup.client_ids().map(|client| Link { client, server: None });
@@ -190,8 +188,9 @@ fn outage_steps(case: &Case, fault: &Fault) -> Vec<TimedOperation> {
     let duration = fault.duration();
     let lead_time = restart_lead_time(setup.service.kind(), fault.kind);
     let is_too_short = fault.kind == FaultKind::RefusingOutage && Some(duration) < lead_time;
-    let keeps_running = (fault.kind == FaultKind::Outage || is_too_short)
-        && duration + setup.renewal_interval() < setup.granted_lease();
+    let is_silent = matches!(fault.kind, FaultKind::Outage | FaultKind::DroppingOutage);
+    let keeps_running =
+        (is_silent || is_too_short) && duration + setup.renewal_interval() < setup.granted_lease();
     if !keeps_running && let Some(lead_time) = lead_time {
         steps.extend([
             (Duration::ZERO, Operation::ServerDown(None, Edge::Begin)),

@@ -2,13 +2,15 @@
 //! events.
 
 use std::hash::{Hash, Hasher};
+use std::mem::discriminant;
 use std::sync::Arc;
 
-use super::event::{Event, EventKind, Observer};
+use super::broken_links::BrokenLink;
+use super::event::{DisconnectionCause, Event, EventKind, Observer};
 use super::event_queue::{EventQueue, ScheduledEvent, Timer};
 use super::fact::{Effect, Fact, Lease, LeaseOrigin, MessageFate};
-use super::fault::{Anchor, Fault, FaultKind, Route, Start, Target};
-use super::message::{Envelope, Message, Reply, Request};
+use super::fault::{Anchor, Fault, Route, Start};
+use super::message::{Envelope, Message, Request};
 use super::network::{MessageFault, Network};
 use super::node::{Attempt, ClientId, Node, ServerId};
 use super::protocol::{ClientConnection, Transport};
@@ -237,18 +239,17 @@ impl Context<'_> {
     /// Drops a message because of `effect`. After a partition, TCP may [retransmit](Self::retransmit) it.
     #[cold]
     pub fn drop_message(&mut self, envelope: Envelope, effect: Effect) {
-        self.fail(&envelope, MessageFate::Dropped, effect);
-        if let Effect::Partition(client, _) = effect {
+        let is_unsent = matches!(effect, Effect::Reconnection(_));
+        let fate = if is_unsent { MessageFate::Disconnected } else { MessageFate::Dropped };
+        self.fail(&envelope, fate, effect);
+        if let Effect::Partition(..) = effect {
             self.network.keep_for_retransmission(envelope);
-            if self.network.transport() == Transport::ReplacedOnTimeout {
-                self.stall(client, &envelope);
-            }
         }
     }
 
-    /// Sends again what the partition that has just healed had dropped, if it `is_awaited`.
-    pub fn retransmit(&mut self, is_awaited: &dyn Fn(&Message, Time) -> bool) {
-        while let Some(envelope) = self.network.take_retransmission() {
+    /// Sends again what the partition of `client` that has just healed had dropped, if it `is_awaited`.
+    pub fn retransmit(&mut self, client: ClientId, is_awaited: &dyn Fn(&Message, Time) -> bool) {
+        for envelope in self.network.take_retransmissions(client) {
             if is_awaited(&envelope.message, self.now)
                 && let Some(header) = envelope.header(self.attempts)
             {
@@ -258,16 +259,17 @@ impl Context<'_> {
         }
     }
 
-    /// Makes `client` wait for its library's timeout, because this request or reply is held up.
-    fn stall(&mut self, client: ClientId, envelope: &Envelope) {
-        let Some(request_sent_at) = envelope.message.request_time() else { return };
-        let to = Node::Client(client);
-        let from = if envelope.from == to { envelope.to } else { envelope.from };
-        let message = Message::Reply { reply: Reply::Stalled, request_sent_at };
-        self.transmit(Envelope { from, to, message }, Duration::ZERO);
+    /// Records a broken connection, and schedules its replacement if the time for that is known.
+    pub fn add_broken_link(&mut self, link: BrokenLink) {
+        self.network.broken_links.add(link);
+        if let Some(until) = link.until.filter(|until| *until != Time::NEVER) {
+            self.faults.extend_horizon(until);
+            self.event_queue.schedule(until, ScheduledEvent::Reconnects(link.client));
+        }
     }
 
-    fn transmit(&mut self, envelope: Envelope, delay: Duration) {
+    /// Sends a message that no fault is waiting for.
+    pub fn transmit(&mut self, envelope: Envelope, delay: Duration) {
         let arrival = match self.network.send(self.now, &envelope, delay, self.random) {
             Ok(arrival) => arrival,
             Err(effect) => return self.drop_message(envelope, effect),
@@ -320,19 +322,20 @@ impl Context<'_> {
                 _,
             )
             | (_, Transport::Ideal) => {}
-            (_, Transport::LongLived) if delay.is_none() => {
-                self.network.silence(client);
-                if let Some(timeout) = self.connection.silence_timeout {
-                    let target = Target::Message(client, route);
-                    let end = ScheduledEvent::FaultEnds(FaultKind::MessageLoss, target);
-                    self.event_queue.schedule(self.now + timeout, end);
-                }
+            _ if delay.is_none() && self.connection.stays_silent() => {
+                let timeout = self.connection.silence_timeout.unwrap_or(Duration::FOREVER);
+                self.add_broken_link(BrokenLink {
+                    client,
+                    server: envelope.header(self.attempts).and_then(|header| header.route.server()),
+                    cause: DisconnectionCause::Silence,
+                    since: self.now,
+                    until: Some(self.now + timeout),
+                });
             }
-            (_, Transport::ReplacedOnTimeout) => self.stall(client, envelope),
             (Message::Request { .. }, Transport::PerRequest) => {
                 return delay.filter(|delay| *delay < self.request_timeout);
             }
-            (_, Transport::LongLived | Transport::PerRequest) => {}
+            (_, Transport::LongLived | Transport::ReplacedOnTimeout | Transport::PerRequest) => {}
         }
 
         // Clients retry lock requests on their own, but they send each storage request once and
@@ -347,6 +350,18 @@ impl Context<'_> {
     /// Schedules a client timer to fire at `at`.
     pub fn set_timer(&mut self, client: ClientId, at: Time, timer: Timer) {
         self.event_queue.schedule(at, ScheduledEvent::ClientTimer(client, timer));
+    }
+
+    /// Schedules a client timer in place of any of the same kind. With a long timeout, every request
+    /// would otherwise leave one behind.
+    pub fn replace_timer(&mut self, client: ClientId, at: Time, timer: Timer) {
+        if self.connection.transport != Transport::Ideal {
+            self.event_queue.cancel(|event| {
+                matches!(event, ScheduledEvent::ClientTimer(owner, pending)
+                    if *owner == client && discriminant(pending) == discriminant(&timer))
+            });
+        }
+        self.set_timer(client, at, timer);
     }
 
     /// Schedules a check on `server`, at time `at`, of whether the lease or lock key of `client`

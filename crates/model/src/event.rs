@@ -2,7 +2,10 @@
 
 mod details;
 
-pub use details::{AbortReason, LockEndReason, RejectReason, SkipReason, Write, WriteBlockReason};
+pub use details::{
+    AbortReason, DisconnectionCause, LockEndReason, RejectReason, SkipReason, Write,
+    WriteBlockReason,
+};
 use serde::Serialize;
 
 use super::clock::Ppm;
@@ -175,6 +178,15 @@ pub enum EventKind {
     },
     /// The service becomes available again.
     OutageEnded,
+    /// An outage has just ended, but a client still has no working connection.
+    StillDisconnected {
+        /// Why it has none.
+        cause: DisconnectionCause,
+        /// When it is due to have one, or [`Time::NEVER`].
+        until: Time,
+    },
+    /// A client that was [still disconnected](Self::StillDisconnected) has a new connection.
+    Reconnected,
     /// A client finishes its workload.
     Finished,
     /// A server adds a client to the wait queue.

@@ -17,6 +17,8 @@ pub enum ScheduledEvent {
     FaultEnds(FaultKind, Target),
     /// The run has lasted for the setup's minimum duration.
     MinDurationEnds,
+    /// A client replaces a broken connection, if that is still due.
+    Reconnects(ClientId),
     /// A message arrives.
     MessageArrives(Envelope),
     /// A server checks whether a client's lease or lock key has expired.
@@ -73,7 +75,8 @@ impl ScheduledEvent {
         let node = match *self {
             ScheduledEvent::FaultBegins(_)
             | ScheduledEvent::FaultEnds(..)
-            | ScheduledEvent::MinDurationEnds => return 0,
+            | ScheduledEvent::MinDurationEnds
+            | ScheduledEvent::Reconnects(_) => return 0,
             ScheduledEvent::MessageArrives(envelope) => envelope.to,
             ScheduledEvent::LeaseCheck(server, _) => Node::Server(server),
             ScheduledEvent::LockDelayCheck => Node::Server(ServerId::FIRST),

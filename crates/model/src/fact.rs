@@ -21,6 +21,8 @@ pub enum Fact {
     MessageFailed(MessageHeader, MessageFate, Effect),
     /// TCP sends a message again that the partition that has just healed had dropped.
     MessageRetransmitted(MessageHeader),
+    /// The current outage, or the one that has just ended, leaves a connection with this effect.
+    ConnectionBroken(Effect),
     /// A server starts to time a client's lease.
     LeaseBegan(Lease),
     /// A server's key, which belongs to this client, now expires at this time.
@@ -66,8 +68,10 @@ pub enum Effect {
     NextMessage(ClientId, Route, Option<Duration>),
     /// A client's messages queue behind a delayed one.
     Backlog(ClientId),
-    /// A client's connection is silent after a lost message.
+    /// A client's connection is silent after a lost message or an outage.
     Silence(ClientId),
+    /// A client waits for its next attempt to reconnect, although the outage is over.
+    Reconnection(ClientId),
     /// The service is unavailable.
     Outage(OutageMode),
     /// The service has no leader.
@@ -123,6 +127,8 @@ pub enum MessageFate {
     Delayed,
     /// The network drops it.
     Dropped,
+    /// The client has no connection to carry it.
+    Disconnected,
     /// A partition has dropped it, and TCP now sends it again.
     Retransmitted,
     /// It reaches a server that does not respond.

@@ -1,6 +1,7 @@
 #![doc = include_str!("../README.md")]
 
 pub mod activity;
+mod broken_links;
 mod budget;
 pub mod causes;
 mod client;

@@ -67,6 +67,9 @@ pub enum Message {
     /// A notification that a lock server has closed the client's connection because the service
     /// lost its leader.
     ConnectionClosed,
+    /// A notice from the client's own driver that it has given up a connection, along with any request
+    /// that was waiting on it, and that it can send again. It does not cross the network.
+    ConnectionReplaced,
     /// A client's request for the stored value.
     Read {
         /// The client's fencing token, which storage may record.
@@ -141,7 +144,9 @@ impl Message {
                 Reply::Lost | Reply::Unavailable | Reply::Stalled => MessageTopic::Notification,
                 Reply::Released => MessageTopic::Release,
             },
-            Message::PredecessorGone | Message::ConnectionClosed => MessageTopic::Notification,
+            Message::PredecessorGone | Message::ConnectionClosed | Message::ConnectionReplaced => {
+                MessageTopic::Notification
+            }
             Message::Read { .. } | Message::ReadReply { .. } => MessageTopic::Read,
             Message::Write(_) | Message::WriteReply { .. } => MessageTopic::Write,
         }

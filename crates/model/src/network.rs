@@ -3,9 +3,10 @@
 //! The network keeps what a partition drops, and retransmits it if the protocol still awaits it
 //! when the partition heals.
 
+use super::broken_links::BrokenLinks;
 use super::fact::Effect;
 use super::fault::Route;
-use super::message::{Envelope, Message, Reply};
+use super::message::{Envelope, Message};
 use super::node::{ClientId, Node, ServerId};
 use super::protocol::Transport;
 use super::random::Random;
@@ -22,8 +23,8 @@ pub struct Network {
     latency: Duration,
     jitter: Duration,
     transport: Transport,
-    /// The clients whose long-lived connection has gone silent.
-    silent_clients: Vec<ClientId>,
+    /// The connections that have gone silent or have been reset.
+    pub broken_links: BrokenLinks,
     /// Faults that are waiting for a matching message.
     message_faults: Vec<MessageFault>,
     /// The active partitions. A server of `None` means that the client cannot reach any server.
@@ -31,7 +32,7 @@ pub struct Network {
     /// The latest arrival time on each link. Tracked only with jitter, or once a message has been
     /// delayed.
     last_arrivals: Vec<(Node, Node, Time)>,
-    /// The messages that a partition has dropped and TCP may retransmit. Only the latest for each link
+    /// The messages that a partition or a hanging service holds up. Only the latest for each link
     /// and topic is kept, because a client no longer waits for a request that it has repeated.
     unacknowledged: Vec<Envelope>,
     in_flight: u32,
@@ -46,7 +47,7 @@ impl Network {
             latency,
             jitter,
             transport,
-            silent_clients: Vec::new(),
+            broken_links: BrokenLinks::default(),
             message_faults: Vec::new(),
             partitions: Vec::new(),
             last_arrivals: Vec::new(),
@@ -60,15 +61,15 @@ impl Network {
         self.transport
     }
 
-    /// Makes a client's connection silent in both directions, until it [reconnects](Self::reconnect).
-    pub fn silence(&mut self, client: ClientId) {
-        self.silent_clients.push(client);
-    }
-
     /// Gives a client a new long-lived connection, which is neither silent nor held up by a delay.
     pub fn reconnect(&mut self, client: ClientId) {
+        self.broken_links.take(|link| link.client == client);
+        self.clear_backlog(client);
+    }
+
+    /// Lets the messages of a client's new long-lived connection overtake those of its old one.
+    pub fn clear_backlog(&mut self, client: ClientId) {
         if self.transport == Transport::LongLived {
-            self.silent_clients.retain(|silent| *silent != client);
             let is_old = |from, to| {
                 [from, to].contains(&Node::Client(client)) && ![from, to].contains(&Node::Storage)
             };
@@ -78,7 +79,7 @@ impl Network {
 
     /// Gives every client a new long-lived connection.
     pub fn reconnect_all(&mut self) {
-        self.silent_clients.clear();
+        self.broken_links.take_silent(None);
         self.unacknowledged.clear();
         self.last_arrivals.retain(|(from, to, _)| [from, to].contains(&&Node::Storage));
     }
@@ -175,7 +176,7 @@ impl Network {
         !self.partitions.contains(&(client, server))
     }
 
-    /// Keeps a message that a partition has dropped, if the transport retransmits it.
+    /// Keeps a message that a partition or a hanging service holds up, if the transport retransmits it.
     pub fn keep_for_retransmission(&mut self, envelope: Envelope) {
         if self.transport != Transport::Ideal {
             let key = |kept: &Envelope| (kept.from, kept.to, kept.message.topic());
@@ -191,21 +192,23 @@ impl Network {
         });
     }
 
-    /// Removes and returns the oldest of the kept messages whose link is no longer partitioned.
-    pub fn take_retransmission(&mut self) -> Option<Envelope> {
-        let is_healed = |kept| !matches!(self.check_link(kept), Err(Effect::Partition(..)));
-        let index = self.unacknowledged.iter().position(is_healed)?;
-        Some(self.unacknowledged.remove(index))
+    /// Returns whether a message to or from `client` is kept.
+    pub fn has_kept_message(&self, client: ClientId) -> bool {
+        self.unacknowledged.iter().any(|kept| [kept.from, kept.to].contains(&Node::Client(client)))
+    }
+
+    /// Removes and returns the kept messages of `client` whose link is not partitioned, oldest first.
+    pub fn take_retransmissions(&mut self, client: ClientId) -> Vec<Envelope> {
+        let is_ready = |kept: &Envelope| {
+            [kept.from, kept.to].contains(&Node::Client(client))
+                && !matches!(self.check_link(kept), Err(Effect::Partition(..)))
+        };
+        let (ready, held) = self.unacknowledged.iter().partition(|kept| is_ready(kept));
+        self.unacknowledged = held;
+        ready
     }
 
     fn check_link(&self, envelope: &Envelope) -> Result<(), Effect> {
-        // This notice stands for the silence of a connection, so nothing can drop it.
-        if self.transport == Transport::ReplacedOnTimeout
-            && matches!(envelope.message, Message::Reply { reply: Reply::Stalled, .. })
-        {
-            return Ok(());
-        }
-
         match (envelope.from, envelope.to) {
             (Node::Client(client), Node::Server(server))
             | (Node::Server(server), Node::Client(client)) => {
@@ -215,7 +218,7 @@ impl Network {
         }
     }
 
-    /// Returns whether `client` is partitioned from `server`, or its connection is silent.
+    /// Returns whether `client` is partitioned from `server`, or its connection is broken.
     pub fn is_partitioned(&self, client: ClientId, server: ServerId) -> bool {
         self.obstacle(client, server).is_some()
     }
@@ -235,8 +238,7 @@ impl Network {
             .find(|&&(end, other)| end == client && other.is_none_or(|other| other == server));
         match partition {
             Some(&(_, other)) => Some(Effect::Partition(client, other)),
-            None if self.silent_clients.contains(&client) => Some(Effect::Silence(client)),
-            None => None,
+            None => self.broken_links.obstacle(client, server),
         }
     }
 

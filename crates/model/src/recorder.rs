@@ -122,6 +122,10 @@ impl Observer for Recorder {
             Fact::MessageRetransmitted(header) => {
                 self.fail_message(at, header, MessageFate::Retransmitted, self.last_ended)
             }
+            Fact::ConnectionBroken(effect) => {
+                let outage = self.fault_behind(Effect::Outage(OutageMode::Drop));
+                self.effects.extend(outage.or(self.last_ended).map(|fault| (effect, fault)));
+            }
             Fact::RequestArrived(client) => self.clients[client.index()].has_asked = true,
             Fact::Activity(client, activity, effect) => {
                 self.continue_activity(at, client, activity, effect)
@@ -612,6 +616,7 @@ fn ends(event: &Event, effect: Effect) -> bool {
         | Effect::NextMessage(..)
         | Effect::Backlog(_)
         | Effect::Silence(_)
+        | Effect::Reconnection(_)
         | Effect::Promotion => false,
     }
 }

@@ -9,7 +9,7 @@ pub use validation::SetupError;
 
 use super::clock::Ppm;
 use super::fault::table::FaultEnvironment;
-use super::fault::{Fault, FaultKind, FaultList, Target};
+use super::fault::{Fault, FaultKind, FaultList, OutageMode, Target};
 use super::node::ClientId;
 use super::outcome::StorageGuarantee;
 use super::protocol::{
@@ -280,9 +280,16 @@ impl Setup {
         self.fault_environment().search_targets(kind)
     }
 
+    /// Returns `mode`, or else the mode that does the same to this lock. For example, a restart only
+    /// refuses requests if the service persists its locks.
+    pub fn distinct_outage(&self, mode: OutageMode) -> OutageMode {
+        self.fault_environment().distinct_outage(mode)
+    }
+
     fn fault_environment(&self) -> FaultEnvironment {
         FaultEnvironment {
             profile: self.profile(),
+            transport: self.client_connection().transport,
             clients: self.clients.count(),
             slew: self.slew,
             clients_read_clock: self.client_ids().any(|id| self.reads_clock(id)),
@@ -306,7 +313,13 @@ impl Setup {
         self.deadline.or(self.profile().renewal_deadline)
     }
 
-    /// Returns how long a client waits for a renewal reply before it retries.
+    /// Returns how long a request may go unanswered, or [`Duration::FOREVER`].
+    pub fn request_timeout(&self) -> Duration {
+        let deadline = self.renewal_deadline().unwrap_or_default();
+        self.client_connection().request_timeout.for_deadline(deadline)
+    }
+
+    /// Returns how long a client that retries promptly waits for a renewal reply.
     pub fn renewal_timeout(&self) -> Duration {
         resend_interval(self.max_latency())
     }
@@ -333,9 +346,7 @@ impl Setup {
     /// longer than a real client would.
     pub fn exceeded_request_timeout(&self) -> Option<Duration> {
         let timeout = match self.profile().protocol {
-            Protocol::Keys(_) | Protocol::Record(_) => {
-                self.lock_options(ClientId::A).request_timeout
-            }
+            Protocol::Keys(_) | Protocol::Record(_) => self.request_timeout(),
             Protocol::Sessions(_) | Protocol::Connection(_) => return None,
         };
         let fastest_reply = self.latency * 2;
@@ -421,7 +432,7 @@ impl Setup {
             && can_elapse(timeout)
             && rules.on_leader_loss == ConnectionPolicy::Close
         {
-            let backoff = self.client_connection().reconnect.longest();
+            let backoff = self.client_connection().reconnect.of_library().longest();
             send_gap = send_gap.max(due(timeout, round_trip) + backoff);
         }
         send_gap + self.jitter > lease + rules.grace_period
@@ -460,7 +471,11 @@ impl Setup {
 
     /// Returns whether the seed affects the run.
     pub fn is_random(&self) -> bool {
-        self.profile().is_random || !self.jitter.is_zero()
+        let has_outage =
+            self.faults.iter().any(|fault| OutageMode::from_kind(fault.kind).is_some());
+        self.profile().is_random
+            || !self.jitter.is_zero()
+            || (has_outage && self.client_connection().recovers_at_random())
     }
 
     /// Returns the guarantee that the storage check provides for this service and workload.
@@ -513,7 +528,7 @@ impl Setup {
                 ReleaseTimeout::After(timeout) => Some(timeout),
                 ReleaseTimeout::RenewalDeadline => self.deadline,
             },
-            request_timeout: connection.request_timeout.for_deadline(deadline),
+            request_timeout: self.request_timeout(),
             max_latency: self.max_latency(),
             client_rules: self.client_rules,
             connection,

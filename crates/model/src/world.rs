@@ -4,6 +4,7 @@
 //! search can branch at any step.
 
 mod activity;
+mod connections;
 mod cycle;
 mod fast_forward;
 mod faults;
@@ -26,8 +27,8 @@ use super::context::{Context, FaultSchedule};
 use super::event::FencedRead;
 use super::event::{EventKind, MessageTopic, Observer, Write, WriteBlockReason};
 use super::event_queue::{EventQueue, ScheduledEvent, Timer};
-use super::fact::{Effect, Fact, MessageFate};
-use super::fault::{OutageMode, Start};
+use super::fact::Fact;
+use super::fault::Start;
 use super::message::{Envelope, Message};
 use super::network::Network;
 use super::node::{Attempt, ClientId, Node, Period, ServerId};
@@ -186,6 +187,10 @@ impl World {
             ScheduledEvent::FaultBegins(index) => self.begin_scheduled_fault(index, observer),
             ScheduledEvent::FaultEnds(kind, target) => self.end_fault(kind, target, observer),
             ScheduledEvent::MinDurationEnds => self.restart_settling(),
+            ScheduledEvent::Reconnects(client) => {
+                self.restart_settling();
+                self.with_actors(observer, |actors, context| actors.reconnect(client, context));
+            }
             ScheduledEvent::MessageArrives(envelope) => self.deliver(envelope, observer),
             ScheduledEvent::LeaseCheck(server, client) => {
                 self.with_actors(observer, |actors, context| {
@@ -281,16 +286,7 @@ impl World {
                             }
                             actors.service.handle_request(server, client, request, sent_at, context)
                         }
-                        Some(mode) => {
-                            let fate = match mode {
-                                OutageMode::Hang => MessageFate::Unanswered,
-                                OutageMode::Refuse | OutageMode::LoseState => MessageFate::Refused,
-                            };
-                            context.fail(&envelope, fate, Effect::Outage(mode));
-                            actors.service.handle_request_during_outage(
-                                mode, server, client, sent_at, context,
-                            )
-                        }
+                        Some(mode) => actors.fail_request(mode, envelope, context),
                     }
                 })
             }
@@ -311,6 +307,7 @@ impl World {
                 | Message::Reply { .. }
                 | Message::PredecessorGone
                 | Message::ConnectionClosed
+                | Message::ConnectionReplaced
                 | Message::ReadReply { .. }
                 | Message::WriteReply { .. } => {}
             }),

@@ -57,6 +57,18 @@ keyword_enum! {
 }
 
 keyword_enum! {
+    /// What a renewal loop does after an error.
+    RenewRetry {
+        /// It never tries again.
+        Never = "never",
+        /// It waits for the next interval.
+        Next = "next",
+        /// It tries again at once.
+        Prompt = "prompt",
+    }
+}
+
+keyword_enum! {
     /// How client A's behavior differs from that of the other clients.
     ClientABehavior {
         /// Client A behaves like the other clients.

@@ -59,6 +59,7 @@ pub fn example(kind: FaultKind) -> &'static str {
         FaultKind::Shutdown => "stop:A:2",
         FaultKind::Revoke => "revoke:A:3",
         FaultKind::RefusingOutage => "refuse:service:7:14",
+        FaultKind::DroppingOutage => "drop:service:7:14",
         FaultKind::StateLossOutage => "forget:service:7:14",
         FaultKind::ReleaseFailure => "leak:A:0",
     }

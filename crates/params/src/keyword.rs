@@ -80,6 +80,7 @@ impl_keyword!(FaultKind {
     Shutdown = "stop",
     Revoke = "revoke",
     RefusingOutage = "refuse",
+    DroppingOutage = "drop",
     StateLossOutage = "forget",
     ReleaseFailure = "leak",
 });
@@ -87,6 +88,7 @@ impl_keyword!(FaultKind {
 impl_keyword!(OutageMode {
     Hang = "hang",
     Refuse = "refuse",
+    Drop = "drop",
     LoseState = "forget",
 });
 

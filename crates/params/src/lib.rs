@@ -24,6 +24,7 @@ mod analysis_request;
 mod choices;
 mod comparison;
 mod comparison_target;
+mod connection;
 mod durations;
 pub mod faults;
 mod keyword;
@@ -52,13 +53,14 @@ use std::borrow::Cow;
 
 pub use analysis_request::{AnalysisKind, AnalysisOptions, AnalysisRequest};
 pub use choices::{
-    ClientABehavior, ClockAdjustment, PoolMode, RenewalChoice, RestartMode, Scenario,
+    ClientABehavior, ClockAdjustment, PoolMode, RenewRetry, RenewalChoice, RestartMode, Scenario,
     SequencerCheck, ServiceOption, ShutdownMode, TokenSource,
 };
 pub use comparison::EditSequence;
 pub use comparison_target::{
     ComparisonTarget, alternative_service, alternative_storage_check, swap_runs,
 };
+pub use connection::{CONNECTION_KEYS, ConnectionParams};
 pub use durations::{MINUTES_THRESHOLD, humanize_duration, parse_duration};
 pub use keyword::Keyword;
 use locksim_model::{Duration, StorageCheckKind};
@@ -269,8 +271,16 @@ impl Query {
     fn print_with(&self, print: fn(&ValueKind, Value) -> String, relevant_only: bool) -> String {
         let normalized = self.normalized();
         let defaults = default_query(normalized.params.library);
-        let runs = [Some(normalized.params), normalized.view.compare];
-        let is_relevant = |key: &Key| runs.iter().flatten().any(|params| (key.is_relevant)(params));
+        // The second run takes from the first only the values that it does not list. It would
+        // not list a default value if the first run had it too.
+        let is_inherited = |key: &Key| {
+            normalized.view.compare.is_some_and(|second| {
+                (key.is_relevant)(&second)
+                    && [normalized.params.get(key), defaults.params.get(key)]
+                        .contains(&second.get(key))
+            })
+        };
+        let is_relevant = |key: &Key| (key.is_relevant)(&normalized.params) || is_inherited(key);
 
         let mut pairs = Vec::new();
         for key in KEYS.iter().filter(|key| !relevant_only || is_relevant(key)) {

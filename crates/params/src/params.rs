@@ -15,6 +15,7 @@ use super::choices::{
     SequencerCheck, ServiceOption, ShutdownMode, TokenSource,
 };
 use super::start_times::StartTimes;
+use crate::connection::ConnectionParams;
 use crate::library_id::LibraryId;
 
 /// The unvalidated parameters of a run. A value that currently has no effect is kept, because a
@@ -72,6 +73,8 @@ pub struct Params {
     pub lock_delay: Option<Duration>,
     /// How long a Consul holder retries its watch after an error.
     pub watch_retry: Duration,
+    /// The stated settings of the clients' connection.
+    pub connection: ConnectionParams,
     /// The number of Redlock servers: 1, 3, 5 or 7.
     pub nodes: u8,
     /// The minimum delay between a polling client's attempts (Redis, Redlock and ShedLock).
@@ -162,6 +165,7 @@ impl Default for Params {
             max_session: None,
             lock_delay: None,
             watch_retry: Duration::ZERO,
+            connection: ConnectionParams::AUTO,
             nodes: Redlock::DEFAULT_NODES,
             retry: PollingPolicy::DEFAULT.retry_delay,
             tries: None,
@@ -261,7 +265,7 @@ impl Params {
             ServiceKind::ShedLock => &[DbTime, Retry, Tries, WorstBackoff, Release, Lag],
             ServiceKind::Consul => &[LockDelay, WatchRetry],
         };
-        options.contains(&option)
+        options.contains(&option) || (option == WorstBackoff && self.recovers_at_random())
     }
 
     /// Returns the profile of the lock service.

@@ -29,6 +29,14 @@ pub const TICK: RangeInclusive<Duration> = millis(100, 10_000);
 pub const LOCK_DELAY: RangeInclusive<Duration> = millis(0, 60_000);
 /// The allowed range of the time for which a Consul client retries its watch.
 pub const WATCH_RETRY: RangeInclusive<Duration> = millis(0, MAX_MILLIS);
+/// The allowed range of the time for which a request may go unanswered.
+pub const REQUEST_TIMEOUT: RangeInclusive<Duration> = millis(100, MAX_MILLIS);
+/// The allowed range of the time for which a silent connection stays in use.
+pub const SILENCE_TIMEOUT: RangeInclusive<Duration> = millis(0, MAX_MILLIS);
+/// The allowed range of the longest backoff before a new connection.
+pub const RECONNECT: RangeInclusive<Duration> = millis(100, 3_600_000);
+/// The allowed numbers of times that a client resends a request.
+pub const REQUEST_RETRIES: RangeInclusive<u32> = 0..=20;
 /// The allowed range of the replication lag.
 pub const LAG: RangeInclusive<Duration> = millis(0, 60_000);
 /// The allowed range of a clock's slew rate. chrony slews at up to 83,333 ppm (`maxslewrate` in

@@ -6,7 +6,7 @@
 
 mod table;
 
-use locksim_model::protocol::{ClientConnection, ClientRules, Protocol};
+use locksim_model::protocol::{ClientRules, Protocol};
 use locksim_model::{
     AbortPolicy, Backoff, ClientId, ClientSetup, Clients, Duration, FaultList, JobTrigger,
     ReleasePolicy, RenewalPolicy, Setup, StorageCheck, StorageCheckKind, Time, Workload,
@@ -121,7 +121,7 @@ impl Params {
             check: self.storage_check(),
             clients: Clients::up_to(last_client, |id| self.client_setup(id)),
             client_rules: ClientRules::Standard,
-            connection: self.stated_connection(),
+            connection: self.client_connection(),
             interval,
             deadline,
             renewal_abort: if deadline.is_some() {
@@ -154,14 +154,6 @@ impl Params {
     /// Returns whether `watch-retry` applies. In the model, renewals stand for the retries of the watch.
     pub(crate) fn retries_watch(&self) -> bool {
         self.has_option(ServiceOption::WatchRetry) && self.renews()
-    }
-
-    /// Returns the service's connection with the settings that the URL states, if it states any.
-    fn stated_connection(&self) -> Option<ClientConnection> {
-        if !self.retries_watch() || self.watch_retry.is_zero() {
-            return None;
-        }
-        Some(ClientConnection { watch_retry: Some(self.watch_retry), ..self.profile().connection })
     }
 
     fn storage_check(&self) -> StorageCheck {

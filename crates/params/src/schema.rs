@@ -1,10 +1,16 @@
 //! The definition of every URL parameter: its name, its allowed values and its meaning.
 
 pub(super) mod controls;
+mod conversions;
 pub(super) mod value;
 
 use std::ops::RangeInclusive;
 
+use conversions::{
+    HALF_DEADLINE, NO_EXPIRY, NO_TIMEOUT, UNLIMITED, duration_or_auto, from_keyword_value,
+    request_timeout_value, retries_value, server_count_value, timeout_value, to_keyword_value,
+    to_request_timeout, to_retries, to_timeout, u8_to_value, value_to_u8,
+};
 use locksim_model::fault::Ppm;
 use locksim_model::protocol::{ReleaseMode, RenewMode};
 use locksim_model::service::LeaseClock;
@@ -14,7 +20,7 @@ use locksim_model::{
 use value::{AUTO, Value, ValueKind};
 
 use super::choices::{
-    ClientABehavior, ClockAdjustment, PoolMode, RenewalChoice, RestartMode, Scenario,
+    ClientABehavior, ClockAdjustment, PoolMode, RenewRetry, RenewalChoice, RestartMode, Scenario,
     SequencerCheck, ServiceOption, ShutdownMode, TokenSource,
 };
 use super::params::Params;
@@ -172,7 +178,7 @@ keys! {
         always_relevant, params.storage, to_keyword_value(StorageCheckKind::keyword), from_keyword_value(StorageCheckKind::from_keyword);
     FENCE_READS "fence-reads" as "Clients also send their token with reads": ValueKind::Switch, "Whether clients also send their fencing token with reads, so that storage records the token before the first write.",
         |params| params.storage == StorageCheckKind::Fencing && !is_scheduled(params), params.fence_reads, Value::Switch, Value::switch;
-    LEASE "lease" as "Lease": ValueKind::SecondsOr(ranges::LEASE, NO_EXPIRY), "The lease duration, in seconds. With `none`, a Redis key never expires. PostgreSQL has no lease.",
+    LEASE "lease" as "Lease": ValueKind::SecondsOr(ranges::LEASE, &[NO_EXPIRY]), "The lease duration, in seconds. With `none`, a Redis key never expires. PostgreSQL has no lease.",
         |params| params.profile().has_lease(), params.lease, |lease: Duration| lease.finite().map_or(Value::Keyword(NO_EXPIRY), Value::Duration),
         |value: Value| value.duration().or(Some(Duration::FOREVER));
     PAUSE "pause" as "Pause": ValueKind::Seconds(ranges::PAUSE), "The duration of the scenario’s fault, in seconds.",
@@ -181,7 +187,7 @@ keys! {
         "When client A pauses in the `pause` scenario, written like the start of a fault. With `auto`, it pauses shortly after it starts its work.",
         |params| params.scenario_uses(&PAUSE_AT), params.pause_at, Value::FaultStart, Value::fault_start;
     OUTAGE_MODE "outage-mode" as "During the outage": ValueKind::Choice(OutageMode::KEYWORDS),
-        "How the service fails in the `outage` scenario: requests hang until the client times out, requests are refused immediately, or the servers restart and lose any state that they had not persisted.",
+        "How the service fails in the `outage` scenario: requests hang until the outage ends, connections are reset and refused, the connections that it hits stay silent while new ones work afterward, or the servers restart and lose any state that they had not persisted. On the ideal connection of a run without `library` or connection settings, a request that hangs is never answered, and `drop` is the same as `hang`.",
         |params| params.scenario_uses(&OUTAGE_MODE), params.outage_mode, to_keyword_value(OutageMode::keyword), from_keyword_value(OutageMode::from_keyword);
     RENEW "renew" as "Holder renews its lease": ValueKind::Choice(RenewalChoice::KEYWORDS),
         "Whether clients renew their lease while they work. `auto` follows the service’s standard client library. With `work`, a client stops renewing when it sends its write. In the `delay` scenario, `auto` does the same. If A works throughout a partition, it renews unless this is `off`.",
@@ -201,14 +207,14 @@ keys! {
         is_scheduled, params.schedule, to_keyword_value(JobTrigger::keyword), from_keyword_value(JobTrigger::from_keyword);
     HOLD "hold" as "Minimum hold": ValueKind::Seconds(ranges::HOLD), "The minimum time for which a client holds the lock, in seconds, like ShedLock’s `lockAtLeastFor`. The lease can still expire before then if it is not renewed.",
         releases_after_write, params.hold, Value::Duration, Value::duration;
-    INTERVAL "interval" as "Renewal interval": ValueKind::SecondsOr(ranges::RENEWAL, AUTO), "The time between renewals, in seconds. With `auto`, it is half of the lease for Consul and ShedLock, 2/15 of the lease for Kubernetes (RetryPeriod), and a third of the lease otherwise. A leader on PostgreSQL checks its lock every 5 s.",
+    INTERVAL "interval" as "Renewal interval": ValueKind::SecondsOr(ranges::RENEWAL, &[AUTO]), "The time between renewals, in seconds. With `auto`, it is half of the lease for Consul and ShedLock, 2/15 of the lease for Kubernetes (RetryPeriod), and a third of the lease otherwise. A leader on PostgreSQL checks its lock every 5 s.",
         Params::has_renewals, params.interval, duration_or_auto, |value: Value| Some(value.duration());
-    DEADLINE "deadline" as "Renewal deadline": ValueKind::SecondsOr(ranges::RENEWAL, AUTO),
+    DEADLINE "deadline" as "Renewal deadline": ValueKind::SecondsOr(ranges::RENEWAL, &[AUTO]),
         "How long a holder keeps trying to renew before it aborts its work, in seconds from the start of the first failed renewal. `auto` follows the service’s standard client library.",
         Params::has_renewals, params.deadline, duration_or_auto, |value: Value| Some(value.duration());
     RENEW_THRESHOLD "renew-threshold" as "Renew when the lease has this much left": ValueKind::Seconds(ranges::RENEWAL), "node-redlock’s `automaticExtensionThreshold`, in seconds. It has no effect if `interval` is set.",
         |params| params.library == Some(LibraryId::NodeRedlock) && params.has_renewals() && params.interval.is_none(), params.renew_threshold, Value::Duration, Value::duration;
-    MANAGER "manager" as "The election runs in a controller-runtime manager": ValueKind::Switch, "Whether client-go’s leader election runs in a controller-runtime manager. The timing is the same, so this changes only the example code.",
+    MANAGER "manager" as "The election runs in a controller-runtime manager": ValueKind::Switch, "Whether client-go’s leader election runs in a controller-runtime manager. A manager gives its requests a timeout of half the renewal deadline.",
         |params| params.library == Some(LibraryId::ClientGo), params.manager, Value::Switch, Value::switch;
     UNLOCK "unlock" as "Clients release the lock": ValueKind::Choice(ReleaseTiming::KEYWORDS), "Whether a client releases the lock after its write is confirmed, or as soon as it has sent the write. The latter is what happens inside a transaction.",
         |params| releases_after_write(params) && params.storage != StorageCheckKind::Transaction, params.unlock, to_keyword_value(ReleaseTiming::keyword), from_keyword_value(ReleaseTiming::from_keyword);
@@ -221,7 +227,7 @@ keys! {
     JITTER "jitter" as "Jitter": ValueKind::Millis(ranges::LATENCY), "The maximum random delay added to each message, in milliseconds.",
         always_relevant, params.jitter, Value::Duration, Value::duration;
     SEED "seed" as "Random seed": ValueKind::Integer(0..=u32::MAX), "The random seed for jitter, retry delays and lock values.",
-        |params| params.profile().is_random || !params.jitter.is_zero(), params.seed, Value::Number, Value::number;
+        |params| params.profile().is_random || !params.jitter.is_zero() || params.recovers_at_random(), params.seed, Value::Number, Value::number;
     FAULTS "faults" as "Faults": ValueKind::Faults, "The faults in the `custom` scenario.",
         |params| params.scenario_uses(&FAULTS), params.faults, Value::Faults, Value::faults;
     CLIENT_A "client-a" as "Client A’s behavior": ValueKind::Choice(ClientABehavior::KEYWORDS),
@@ -231,12 +237,23 @@ keys! {
         always_relevant, params.starts, Value::Starts, Value::starts;
     TICK "tick" as "ZooKeeper’s tick": ValueKind::Seconds(ranges::TICK), "ZooKeeper’s `tickTime`, in seconds.",
         |params| params.has_option(ServiceOption::Tick), params.tick, Value::Duration, Value::duration;
-    MAX_SESSION "max-session" as "Maximum session timeout": ValueKind::SecondsOr(ranges::LEASE, AUTO), "The maximum session timeout that ZooKeeper grants (`maxSessionTimeout`), in seconds. `auto` is 20 ticks.",
+    MAX_SESSION "max-session" as "Maximum session timeout": ValueKind::SecondsOr(ranges::LEASE, &[AUTO]), "The maximum session timeout that ZooKeeper grants (`maxSessionTimeout`), in seconds. `auto` is 20 ticks.",
         |params| params.has_option(ServiceOption::MaxSession), params.max_session, duration_or_auto, |value: Value| Some(value.duration());
-    LOCK_DELAY "lock-delay" as "Lock-delay": ValueKind::SecondsOr(ranges::LOCK_DELAY, AUTO), "How long a lock stays unavailable after its holder fails, in seconds. `auto` is 0 for Chubby and 15 for Consul.",
+    LOCK_DELAY "lock-delay" as "Lock-delay": ValueKind::SecondsOr(ranges::LOCK_DELAY, &[AUTO]), "How long a lock stays unavailable after its holder fails, in seconds. `auto` is 0 for Chubby and 15 for Consul.",
         |params| params.has_option(ServiceOption::LockDelay), params.lock_delay, duration_or_auto, |value: Value| Some(value.duration());
     WATCH_RETRY "watch-retry" as "A failed watch is retried for": ValueKind::Seconds(ranges::WATCH_RETRY), "How long a Consul holder retries its watch after an error, before it reports the lock as lost, in seconds. That is `MonitorRetries` times `MonitorRetryTime` in Go, and 3 for `consul lock`. A holder also gives up when its renewals have failed for a whole TTL, and one that does not renew retries nothing.",
         |params| params.retries_watch(), params.watch_retry, Value::Duration, Value::duration;
+    REQUEST_TIMEOUT "request-timeout" as "Request timeout": ValueKind::SecondsOr(ranges::REQUEST_TIMEOUT, &[AUTO, NO_TIMEOUT, HALF_DEADLINE]), "How long a request may go unanswered, in seconds. `half` is half of the renewal deadline, but at least 1. For this and the next four parameters, `auto` is the library’s default. Without `library`, stating one of them replaces the ideal connection by that of the service’s usual client.",
+        |params| params.connection_defaults().request_timeout.is_some(), params.connection.request_timeout, request_timeout_value, |value| Some(to_request_timeout(value));
+    SILENCE_TIMEOUT "silence-timeout" as "Silence timeout": ValueKind::SecondsOr(ranges::SILENCE_TIMEOUT, &[AUTO, NO_TIMEOUT]), "How long a connection that has gone silent stays in use, in seconds. With 0, client-go replaces a connection as soon as a request on it times out, as it does with HTTP/1.1.",
+        |params| params.connection_defaults().silence_timeout.is_some(), params.connection.silence_timeout, timeout_value, |value| Some(to_timeout(value));
+    RECONNECT "reconnect" as "Longest reconnect backoff": ValueKind::SecondsOr(ranges::RECONNECT, &[AUTO]), "The longest backoff before a new connection, in seconds. The first delay, its growth and the jitter are the library’s.",
+        |params| params.connection_defaults().reconnect.is_some(), params.connection.reconnect, duration_or_auto, |value: Value| Some(value.duration());
+    REQUEST_RETRIES "request-retries" as "Request retries": ValueKind::IntegerOr(ranges::REQUEST_RETRIES, &[AUTO, UNLIMITED]), "How often the client itself resends a request that has failed. Patroni divides its deadline among the attempts, and `unlimited` stands for a single address with `use_proxies`.",
+        |params| params.connection_defaults().request_retries.is_some(), params.connection.request_retries, retries_value, |value| Some(to_retries(value));
+    RENEW_RETRY "renew-retry" as "A failed renewal is retried": ValueKind::Choice(&[AUTO, "never", "next", "prompt"]), "What a renewal loop does after an error: it never tries again, waits for the next interval, or retries at once.",
+        |params| params.connection_defaults().renew_retry.is_some(), params.connection.renew_retry,
+        |retry: Option<RenewRetry>| Value::Keyword(retry.map_or(AUTO, RenewRetry::keyword)), |value: Value| value.keyword().map(RenewRetry::from_keyword);
     DB_TIME "db-time" as "Use the database’s clock": ValueKind::Switch, "Whether ShedLock uses the database’s clock (`usingDbTime`) instead of each client’s clock.",
         |params| params.has_option(ServiceOption::DbTime), params.db_time, Value::Switch, Value::switch;
     POOL "pool" as "Connection pool": ValueKind::Choice(PoolMode::KEYWORDS), "The pool mode of PgBouncer in front of PostgreSQL. `session` is equivalent to no pool.",
@@ -251,10 +268,10 @@ keys! {
     RETRY "retry" as "Retry delay": ValueKind::Millis(ranges::RETRY),
         "How long Redis, Redlock and ShedLock clients wait between attempts, in milliseconds. Random jitter of up to 25% is added, unless the library has its own rule.",
         |params| params.has_option(ServiceOption::Retry), params.retry, Value::Duration, Value::duration;
-    TRIES "tries" as "Maximum attempts": ValueKind::IntegerOr(ranges::TRIES, UNLIMITED), "The number of attempts after which a Redis, Redlock or ShedLock client gives up. It does not apply to a scheduled job.",
+    TRIES "tries" as "Maximum attempts": ValueKind::IntegerOr(ranges::TRIES, &[UNLIMITED]), "The number of attempts after which a Redis, Redlock or ShedLock client gives up. It does not apply to a scheduled job.",
         |params| params.has_option(ServiceOption::Tries) && !is_scheduled(params), params.tries,
         |tries: Option<u32>| tries.map_or(Value::Keyword(UNLIMITED), Value::Number), |value: Value| Some(value.number());
-    MAX_WAIT "max-wait" as "Maximum wait": ValueKind::SecondsOr(ranges::MAX_WAIT, AUTO), "How long a Redis client waits for the lock before it gives up, in seconds. With `auto`, a scheduled job makes a single attempt, and other clients have no time limit.",
+    MAX_WAIT "max-wait" as "Maximum wait": ValueKind::SecondsOr(ranges::MAX_WAIT, &[AUTO]), "How long a Redis client waits for the lock before it gives up, in seconds. With `auto`, a scheduled job makes a single attempt, and other clients have no time limit.",
         |params| params.has_option(ServiceOption::MaxWait), params.max_wait, duration_or_auto, |value: Value| Some(value.duration());
     ONCE "once" as "Redis grants the lock only once per period": ValueKind::Switch, "Whether a scheduled job on Redis or Redlock also sets a Redis key for each scheduled run, and never deletes that key. Laravel’s `onOneServer()` keeps such a key for an hour.",
         |params| params.has_option(ServiceOption::Once) && is_scheduled(params), params.once, Value::Switch, Value::switch;
@@ -313,13 +330,6 @@ keys! {
         always_relevant, view.impossible, Value::Switch, Value::switch;
 }
 
-const NO_EXPIRY: &str = "none";
-const UNLIMITED: &str = "unlimited";
-
-fn duration_or_auto(duration: Option<Duration>) -> Value {
-    duration.map_or(Value::Keyword(AUTO), Value::Duration)
-}
-
 fn is_scheduled(params: &Params) -> bool {
     params.workload == WorkloadKind::Cron
 }
@@ -335,31 +345,6 @@ fn can_adjust_clocks(params: &Params) -> bool {
     params.profile().lease_clock == LeaseClock::Wall || params.scenario_uses(&CLOCK)
 }
 
-fn to_keyword_value<T>(to_keyword: fn(T) -> &'static str) -> impl Fn(T) -> Value {
-    move |variant| Value::Keyword(to_keyword(variant))
-}
-
-fn from_keyword_value<T>(from_keyword: fn(&str) -> Option<T>) -> impl Fn(Value) -> Option<T> {
-    move |value| value.keyword().and_then(from_keyword)
-}
-
-fn u8_to_value(number: u8) -> Value {
-    Value::Number(number.into())
-}
-
-fn value_to_u8(value: Value) -> Option<u8> {
-    value.number().and_then(|number| number.try_into().ok())
-}
-
-fn server_count_value(nodes: u8) -> Value {
-    Value::Keyword(match nodes {
-        1 => "1",
-        3 => "3",
-        7 => "7",
-        _ => "5",
-    })
-}
-
 /// Returns the rows of the documentation's table of URL parameters. Each row has the name, the
 /// allowed values, the default and the description. Code is enclosed in backticks.
 #[cfg(not(target_arch = "wasm32"))]
@@ -368,8 +353,8 @@ pub fn reference_rows() -> Vec<[String; 4]> {
     let row = |key: &&Key| {
         let values = match &key.kind {
             ValueKind::Choice(keywords) => code(&keywords.join("`, `")),
-            ValueKind::SecondsOr(_, keyword) | ValueKind::IntegerOr(_, keyword) => {
-                format!("{}, `{keyword}`", key.kind.range_text())
+            ValueKind::SecondsOr(_, keywords) | ValueKind::IntegerOr(_, keywords) => {
+                format!("{}, `{}`", key.kind.range_text(), keywords.join("`, `"))
             }
             ValueKind::Switch => "`on`, `off`".into(),
             ValueKind::Faults | ValueKind::FaultStart | ValueKind::Starts => "see below".into(),

@@ -150,6 +150,7 @@ impl Params {
             starts: self.starts.clamped(),
             tick: clamp_to(self.tick, ranges::TICK),
             watch_retry: clamp_to(self.watch_retry, ranges::WATCH_RETRY),
+            connection: self.connection.clamped(),
             lock_delay: self.lock_delay.map(|delay| clamp_to(delay, ranges::LOCK_DELAY)),
             keepalive: clamp_to(self.keepalive, ranges::KEEPALIVE),
             nodes: clamp_to(self.nodes | 1, ranges::NODES[0]..=ranges::NODES[3]),

@@ -10,8 +10,9 @@ use locksim_model::{
 };
 use locksim_params::library::LibraryId;
 use locksim_params::{
-    ClockAdjustment, KEYS, Key, Params, PoolMode, Query, RenewalChoice, RestartMode, Scenario,
-    SequencerCheck, StartTimes, TokenSource, Value, ValueKind, ranges, supported_storage_checks,
+    CONNECTION_KEYS, ClockAdjustment, KEYS, Key, Params, PoolMode, Query, RenewalChoice,
+    RestartMode, Scenario, SequencerCheck, StartTimes, TokenSource, Value, ValueKind, ranges,
+    supported_storage_checks,
 };
 use proptest::prelude::*;
 use proptest::sample::Index;
@@ -260,18 +261,18 @@ fn small_value(key: &'static Key) -> BoxedStrategy<Value> {
             .boxed()
     };
     let or_default = |other| prop_oneof![2 => Just(key.default_value()), 1 => other].boxed();
-    match &key.kind {
+    let any_value = match &key.kind {
         ValueKind::Choice(keywords) => one_of(keywords).prop_map(Value::Keyword).boxed(),
         ValueKind::Switch => any::<bool>().prop_map(Value::Switch).boxed(),
         ValueKind::Seconds(range) => short(range, 3_000),
-        ValueKind::SecondsOr(range, keyword) => {
-            let weight = if key.default_value() == Value::Keyword(keyword) { 12 } else { 1 };
-            prop_oneof![8 => short(range, 3_000), weight => Just(Value::Keyword(keyword))].boxed()
+        ValueKind::SecondsOr(range, keywords) => {
+            let weight = if key.default_value() == Value::Keyword(keywords[0]) { 12 } else { 1 };
+            prop_oneof![8 => short(range, 3_000), weight => one_of(keywords).prop_map(Value::Keyword)].boxed()
         }
         ValueKind::Millis(range) => or_default(short(range, 300)),
         ValueKind::Integer(range) => or_default(range.clone().prop_map(Value::Number).boxed()),
         ValueKind::IntegerOr(range, _) => {
-            or_default((*range.start()..40).prop_map(Value::Number).boxed())
+            or_default((*range.start()..40.min(*range.end())).prop_map(Value::Number).boxed())
         }
         ValueKind::Faults => proptest::collection::vec(faults(FaultKind::ALL), 0..4)
             .prop_map(|list| {
@@ -291,7 +292,12 @@ fn small_value(key: &'static Key) -> BoxedStrategy<Value> {
         ValueKind::Controls | ValueKind::Quiz | ValueKind::Analysis => {
             Just(key.default_value()).boxed()
         }
+    };
+    // Any one of these replaces the ideal connection, which most runs have.
+    if CONNECTION_KEYS.contains(&key) {
+        return prop_oneof![4 => Just(key.default_value()), 1 => any_value].boxed();
     }
+    any_value
 }
 
 /// Returns the URL parameters to generate values for. `client-view`, `map` and `state` are excluded

@@ -70,6 +70,7 @@ fn fault_label(kind: FaultKind) -> &'static str {
         FaultKind::Shutdown => "Shutdown",
         FaultKind::Revoke => "Revoked lock",
         FaultKind::RefusingOutage => "Refusing outage",
+        FaultKind::DroppingOutage => "Dropping outage",
         FaultKind::StateLossOutage => "Outage with data loss",
         FaultKind::ReleaseFailure => "Failed release",
     }

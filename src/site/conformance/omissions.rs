@@ -110,14 +110,6 @@ const CLIENT_GO: &[Omission] = &[
         without a leader.",
     ),
     omission(
-        "https://github.com/kubernetes/apimachinery/blob/v0.37.2/",
-        "pkg/util/net/http.go",
-        "client-go uses HTTP/2 by default and keeps sending requests over a connection that has \
-        stopped responding, until 45 s after it last received anything. One such connection \
-        outlasts the usual RenewDeadline of 10 s, unless you lower HTTP2_READ_IDLE_TIMEOUT_SECONDS \
-        (30) and HTTP2_PING_TIMEOUT_SECONDS (15) or use HTTP/1.1, as our tests do.",
-    ),
-    omission(
         CLIENT_GO_TREE,
         "tools/leaderelection/resourcelock/interface.go",
         "NewFromKubeconfig and controller-runtime give a request at least 1 s, which is more than \
@@ -164,18 +156,9 @@ const ETCD: &[Omission] = &[
     omission(
         ETCD_TREE,
         "client/v3/lease.go",
-        "A client sends all its renewals over a single stream to one etcd member, and by default \
-        switches only when that stream returns an error. If the member stops responding but the \
-        connection stays open, the client’s sessions expire even though the rest of the cluster \
-        is healthy.",
-    ),
-    omission(
-        "https://github.com/grpc/grpc-go/blob/v1.83.2/",
-        "dialoptions.go",
-        "With DialKeepAliveTime, the client drops a connection to an unresponsive member and \
-        renews through another endpoint. gRPC pings only after at least 10 s of silence and then \
-        waits for DialKeepAliveTimeout, 20 s by default, so the TTL must be well above their \
-        sum.",
+        "A client sends all its renewals over a single stream to one etcd member. If only that \
+        member hangs, the client fares as in an outage whose connections go silent. In the model’s \
+        failover, it is connected to another member.",
     ),
     omission(
         ETCD_TREE,
@@ -304,8 +287,8 @@ const PATRONI: &[Omission] = &[
     omission(
         PATRONI_TREE,
         "patroni/dcs/etcd.py",
-        "Our example reaches etcd through one address, with use_proxies. With several members, \
-        Patroni divides retry_timeout among them, so its last attempt can come sooner.",
+        "The model gives Patroni three members of etcd, and our tests reach one server through three \
+        addresses. Patroni also reloads the list of members when all of them have failed.",
     ),
 ];
 
@@ -382,9 +365,9 @@ const SHEDLOCK: &[Omission] = &[
     omission(
         "https://jdbc.postgresql.org/",
         "documentation/use/",
-        "Our example opens a connection for each statement, with timeouts of 1 s. By default, the \
-        PostgreSQL driver waits 10 s for a connection and has no time limit for a reply, so a \
-        silent database can block the scheduler’s thread or a renewal for much longer.",
+        "Our example opens a connection for each statement. A pool keeps its connections, and makes \
+        a statement wait for one, in HikariCP for up to 30 s. A statement that hangs also blocks \
+        the scheduler’s other jobs.",
     ),
 ];
 

@@ -7,12 +7,9 @@ import { blockRequests, caption, diagram, useTool } from "../simulator";
 
 // Size budgets in kB, gzipped. docs/benchmarks.md lists the measured sizes.
 const FIRST_DIAGRAM = 30;
-const LINK = 390;
-const CONTROLS = 700;
-const CARDS = 50;
-
-/** The size of the WebAssembly varies with the builder's paths and zlib, which must not block a deployment. */
-const TOLERANCE = 1.05;
+const LINK = 410;
+const CONTROLS = 735;
+const CARDS = 52.5;
 
 const CARDS_FILE = "split_cards.wasm";
 
@@ -40,7 +37,7 @@ function trackRequests(page: Page, baseURL: string) {
   return { requested, size };
 }
 
-test(`the first diagram needs at most ${FIRST_DIAGRAM} kB, and the controls at most 5% over ${CONTROLS} kB in nine files`, async ({
+test(`the first diagram needs at most ${FIRST_DIAGRAM} kB, and the controls at most ${CONTROLS} kB in nine files`, async ({
   page,
   baseURL,
 }) => {
@@ -53,24 +50,24 @@ test(`the first diagram needs at most ${FIRST_DIAGRAM} kB, and the controls at m
   for (const url of requested) if (url.endsWith(CARDS_FILE)) requested.delete(url);
   expect(await size("the first diagram", /(\/|\.css)$/)).toBeLessThanOrEqual(FIRST_DIAGRAM);
   expect(await size("everything but the app", /(?<!lock-simulator.*|\.wasm)$/)).toBeLessThanOrEqual(40);
-  expect(await size("the controls", /./)).toBeLessThanOrEqual(CONTROLS * TOLERANCE);
+  expect(await size("the controls", /./)).toBeLessThanOrEqual(CONTROLS);
   expect([...requested].filter((url) => url.includes("lesson"))).toEqual([]);
   expect([...requested].filter((url) => !url.endsWith(".svg")).length).toBeLessThanOrEqual(9);
 });
 
-test(`a shared link's diagram and verdict need at most 5% over ${LINK} kB`, async ({ page, baseURL }) => {
+test(`a shared link's diagram and verdict need at most ${LINK} kB`, async ({ page, baseURL }) => {
   const { size } = trackRequests(page, baseURL!);
   await blockRequests(page, "**/split_*.wasm");
   await page.goto("./?pause=3");
   await expect(caption(page)).toHaveText("Nothing is lost.");
-  expect(await size("a link", /(?<!split_.*)$/)).toBeLessThanOrEqual(LINK * TOLERANCE);
+  expect(await size("a link", /(?<!split_.*)$/)).toBeLessThanOrEqual(LINK);
 });
 
-test(`the cards load without a press, and need at most 5% over ${CARDS} kB`, async ({ page, baseURL }) => {
+test(`the cards load without a press, and need at most ${CARDS} kB`, async ({ page, baseURL }) => {
   const { size } = trackRequests(page, baseURL!);
   await page.goto("./");
   await expect(page.locator(".state-view style")).toBeAttached();
-  expect(await size("the cards", new RegExp(CARDS_FILE))).toBeLessThanOrEqual(CARDS * TOLERANCE);
+  expect(await size("the cards", new RegExp(CARDS_FILE))).toBeLessThanOrEqual(CARDS);
 });
 
 test("a panel loads at most three more WebAssembly files", async ({ page, baseURL }) => {

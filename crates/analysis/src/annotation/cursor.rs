@@ -401,9 +401,9 @@ pub fn is_same_key_change(left: EventKind, right: EventKind) -> bool {
 pub fn ends_interruption(event: &Event, client: ClientId) -> bool {
     match event.kind {
         EventKind::OutageEnded => true,
-        EventKind::Resumed | EventKind::PartitionHealed { server: None } => {
-            event.client() == Some(client)
-        }
+        EventKind::Resumed
+        | EventKind::Reconnected
+        | EventKind::PartitionHealed { server: None } => event.client() == Some(client),
         _ => false,
     }
 }

@@ -1,5 +1,6 @@
 //! Annotations for client faults.
 
+use locksim_model::event::DisconnectionCause;
 use locksim_model::fault::{ClockDirection, Ppm};
 use locksim_model::{ClientId, Duration, Event, EventKind, ServerId, Time};
 
@@ -62,6 +63,15 @@ pub enum FaultAnnotation {
         /// The servers that remain unreachable.
         still_unreachable: Vec<ServerId>,
     },
+    /// An outage is over, but the client still has no working connection.
+    StillDisconnected {
+        /// Why it has none.
+        cause: DisconnectionCause,
+        /// The time until it has one, or `None` if it never does.
+        duration: Option<Duration>,
+    },
+    /// A client that was still disconnected after an outage has a new connection.
+    Reconnected,
     /// The client's clock jumps or starts to drift.
     ClockChanged {
         /// Whether the clock moves forward or backward.
@@ -177,6 +187,11 @@ impl FaultAnnotation {
                     None => unreachable_servers(&cursor.events()[..index], me),
                 },
             },
+            EventKind::StillDisconnected { cause, until } => FaultAnnotation::StillDisconnected {
+                cause,
+                duration: if until == Time::NEVER { None } else { Some(until.since(at)) },
+            },
+            EventKind::Reconnected => FaultAnnotation::Reconnected,
             EventKind::ClientClockChanged { direction, by, rate } => {
                 FaultAnnotation::ClockChanged { direction, by, rate }
             }

@@ -12,36 +12,16 @@ use locksim_params::{Params, Resolved, ranges};
 
 use super::{Assumption, has_zero_lock_delay, is_laravel_without_job};
 
-/// How long client-go keeps an HTTP/2 connection on which nothing arrives (`ReadIdleTimeout` plus
-/// `PingTimeout`, in apimachinery's `pkg/util/net/http.go`).
-pub(super) const HTTP2_SILENCE: Duration = Duration::from_secs(45);
-
 /// A setting or a piece of code that a limit or a run relies on.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Condition {
-    /// etcd's client reconnects every 0.2 s.
-    CappedBackoff,
-    /// The session is as young as the lock. An older one may be about to renew, and tolerates less.
-    NewSession,
-    /// A request to the Kubernetes API server times out after half of the renewal deadline.
-    HalfDeadlineTimeout,
     /// ZooKeeper grants this session timeout instead of the requested one.
     SessionBound(Duration),
-    /// The application renews the lock at this interval.
-    OwnRenewal(Duration),
-    /// A request to Redis times out after 0.5 s, and the application repeats a failed renewal.
-    OwnRenewalRetry,
-    /// ioredis times out after 0.5 s, and reconnects after 0.1 s.
-    FastReconnect,
     /// node-redlock's `using()` has not spent any of the lease on retries.
     FirstAttempt,
-    /// The outage is not a restart or a failover of a service that keeps its locks in memory.
-    KeepsLocks,
     /// This service runs no query for the holder, and gives up on an unacknowledged reply as soon as
     /// on an idle connection. Its check of idle connections covers neither case.
     IdleConnection(ServiceKind),
-    /// Patroni has one address for etcd, and does not divide its timeout among several members.
-    OneEndpoint,
     /// The application, which also renews the lock, stops its leader at the local lease deadline.
     StopsAtExpiry,
     /// The application stops its leader when the library reports a lost lock.
@@ -54,14 +34,8 @@ pub enum Condition {
     DedicatedConnection,
     /// A second candidate is running, although Kubebuilder generates one replica (`manager/config.go`).
     RunningStandby,
-    /// client-go replaces a connection on which a request has timed out, which it does not with HTTP/2
-    /// (apimachinery, `pkg/util/net/http.go`).
-    NewConnection,
     /// Patroni fails along with its PostgreSQL, and may promote a replica (`patroni/ha.py`).
     EligibleReplica,
-    /// The etcd member that has the client's only stream of renewals does not hang
-    /// (`client/v3/lease.go`).
-    ResponsiveMember,
     /// Redis does not evict the key when its memory is full (`maxmemory-policy` in `redis.conf`).
     NoEviction,
     /// No other job occupies Spring's scheduler, which has one thread (`TaskSchedulingProperties`).
@@ -141,11 +115,6 @@ pub fn is_evictable(params: &Params) -> bool {
         && params.profile().expires()
 }
 
-/// Returns whether the clients reach etcd through gRPC. Patroni uses HTTP.
-pub(super) fn uses_grpc(params: &Params) -> bool {
-    params.service == ServiceKind::Etcd && params.library != Some(LibraryId::Patroni)
-}
-
 /// A limit that can have conditions.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum LimitKind {
@@ -175,38 +144,18 @@ impl Assumption {
         let has_own_timer = params.needs_own_lease_timer();
         let calls_using = setup.has_renewals() && uses(LibraryId::NodeRedlock);
         let is_tolerance = matches!(kind, Work | Pause | Outage);
-        // Work that ends before its lease survives any outage without a renewal.
-        let must_reconnect =
-            kind == Outage && setup.has_renewals() && value != LimitValue::Unbounded;
-        let is_brief = !params.workload.is_leader() && setup.max_work_duration() < params.lease;
-        let awaits_request =
-            must_reconnect || (kind == LeaderOverlap && setup.releases_at_shutdown);
         let is_bounded = params.service == ServiceKind::ZooKeeper
             && params.max_session.is_none()
             && setup.granted_lease() != params.lease;
-        let interval =
-            setup.renewal_interval().saturating_sub(setup.client_rules.keys().renewal_delay);
         let must_stop = kind == LeaderOverlap && !has_own_timer;
-        let survives_outage = kind == Outage && value.covers(Duration::from_millis(1));
 
         let conditions = [
-            (CappedBackoff, uses_grpc(params) && must_reconnect),
-            (NewSession, uses(LibraryId::Etcd) && is_brief && matches!(kind, Pause | Outage)),
-            (
-                HalfDeadlineTimeout,
-                params.service == ServiceKind::Kubernetes && !params.manager && awaits_request,
-            ),
             (
                 SessionBound(setup.granted_lease()),
                 is_bounded && matches!(kind, Pause | Outage | Failover),
             ),
-            (OwnRenewal(interval), has_own_renewal && is_tolerance),
-            (OwnRenewalRetry, has_own_renewal && must_reconnect),
-            (FastReconnect, calls_using && must_reconnect),
             (FirstAttempt, calls_using && is_tolerance && params.tries != Some(1)),
-            (KeepsLocks, survives_outage && !setup.profile().persists_locks()),
             (IdleConnection(params.service), kind == Failover && !setup.profile().has_lease()),
-            (OneEndpoint, survives_outage && uses(LibraryId::Patroni)),
             (StopsAtExpiry, must_stop && has_own_renewal),
             (StopsOnLoss, must_stop && !has_own_renewal && !uses(LibraryId::Patroni)),
         ];
@@ -238,8 +187,6 @@ fn of_omitted_defaults(lock: &Resolved, kind: LimitKind, value: LimitValue) -> V
     let survives_pause = kind == Pause && is_tolerated;
     let survives_outage = kind == Outage && is_tolerated;
     let survives_work = kind == Work && is_tolerated;
-    let renews_after_outage =
-        survives_outage && setup.has_renewals() && value != LimitValue::Unbounded;
     let is_session_lock =
         !profile.has_lease() && !profile.is_pooled() && !setup.check.shares_lock_connection();
 
@@ -247,9 +194,7 @@ fn of_omitted_defaults(lock: &Resolved, kind: LimitKind, value: LimitValue) -> V
         (AgentStaysUp, is_consul && (survives_pause || kind == LeaderOverlap)),
         (DedicatedConnection, is_session_lock && (survives_work || survives_pause)),
         (RunningStandby, is_kubernetes && params.workload.is_leader() && kind == Failover),
-        (NewConnection, is_kubernetes && renews_after_outage && !value.covers(HTTP2_SILENCE)),
         (EligibleReplica, uses(LibraryId::Patroni) && kind == Failover),
-        (ResponsiveMember, uses_grpc(params) && renews_after_outage),
         (NoEviction, is_evictable(params) && survives_work),
         (HoldOutlastsRenewal, can_renewal_end_hold(lock) && matches!(kind, Work | Skew | Pause)),
         (SharedCache, uses(LibraryId::Laravel)),

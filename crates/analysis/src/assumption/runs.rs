@@ -5,7 +5,6 @@
 
 use locksim_model::engine::StepBudget;
 use locksim_model::event::SkipReason;
-use locksim_model::protocol::{ClientConnection, Transport};
 use locksim_model::{
     ClientId, Duration, Event, EventKind, Extent, Fault, FaultKind, Outcome, OutcomeClass, Service,
     ServiceKind, Setup, Start, Target, Time,
@@ -13,7 +12,7 @@ use locksim_model::{
 use locksim_params::ShutdownMode;
 use locksim_params::library::LibraryId;
 
-use super::limits::{Condition, HTTP2_SILENCE, can_renewal_end_hold, default_wait, uses_grpc};
+use super::limits::{Condition, can_renewal_end_hold, default_wait};
 use crate::run::Run;
 
 /// About how long Consul's gossip takes to declare a node of a small cluster failed (`ProbeInterval`
@@ -32,18 +31,12 @@ impl Condition {
     ) -> Vec<Condition> {
         let outcome = &run.trace.outcome;
         let rerun = |setup: Setup| Outcome::with_budget(&setup, budget);
-        let alternatives = [
-            (Condition::AgentStaysUp, with_failed_agent(run)),
-            (Condition::NewConnection, with_http2(run)),
-            (Condition::ResponsiveMember, with_silent_member(run)),
-        ];
         let mut conditions = Vec::new();
-        for (condition, alternative) in alternatives {
-            let Some(other) = alternative.map(rerun) else { continue };
+        if let Some(other) = with_failed_agent(run).map(rerun) {
             let changes_leader =
                 run.workload().is_leader() && other.waits.len() > outcome.waits.len();
             if has_worse_class(&other, outcome) || changes_leader {
-                conditions.push(condition);
+                conditions.push(Condition::AgentStaysUp);
             }
         }
 
@@ -119,34 +112,6 @@ fn with_failed_agent(run: &Run) -> Option<Setup> {
         let revoke = Fault::new(FaultKind::Revoke, Target::Client(client), Extent::Forever);
         with_fault(run, revoke, detected_at)
     })
-}
-
-/// Returns the run in which a lost message silences the only connection of client-go.
-fn with_http2(run: &Run) -> Option<Setup> {
-    let mut faults = run.trace.causes.faults.iter();
-    if run.setup().service.kind() != ServiceKind::Kubernetes
-        || !faults.any(|observed| observed.fault.kind == FaultKind::MessageLoss)
-    {
-        return None;
-    }
-    Some(run.setup().with_connection(ClientConnection {
-        transport: Transport::LongLived,
-        silence_timeout: Some(HTTP2_SILENCE),
-        ..run.setup().client_connection()
-    }))
-}
-
-/// Returns the run in which the etcd member that fails is the holder's, and keeps its connection open.
-fn with_silent_member(run: &Run) -> Option<Setup> {
-    if !uses_grpc(run.params()) {
-        return None;
-    }
-    let mut faults = run.trace.causes.faults.iter();
-    let failover = faults.find(|observed| observed.fault.kind == FaultKind::Failover)?;
-    let holder = Target::Connection(holder_at(run, failover.span.from)?, None);
-    // The partition must not overtake the grant that triggers the failover.
-    let start = failover.span.from + Duration::from_micros(1);
-    with_fault(run, Fault::new(FaultKind::Partition, holder, Extent::Forever), start)
 }
 
 /// Returns the run without its minimum hold, if a real ShedLock would end that with a renewal.

@@ -223,7 +223,8 @@ fn outlasts_outage(run: &Run, attempt: &ClientAttempt, at: Time) -> bool {
     let last = run.failed_messages(attempt, MessageTopic::Renewal).next_back();
     let is_hanging = |streak: &FailedMessages| {
         let outage = &run.trace.causes[streak.fault];
-        streak.fate == MessageFate::Unanswered
+        matches!(streak.fate, MessageFate::Unanswered | MessageFate::Dropped)
+            && outage.is_outage()
             && attempt.renewals.last() < Some(&streak.last)
             && at.since(outage.span.to) >= MIN_REPORTED_DELAY
     };
@@ -274,7 +275,18 @@ fn stop(run: &Run, attempt: &ClientAttempt) -> Option<(usize, WorkStopReason)> {
         }
         _ => signal?,
     };
-    Some((index, reason))
+
+    let is_out_of_time = !matches!(
+        reason,
+        WorkStopReason::Errors
+            | WorkStopReason::Notified
+            | WorkStopReason::Disconnected
+            | WorkStopReason::NoReply
+    );
+    match run.disconnection_at(attempt.id, at) {
+        Some(cause) if is_out_of_time => Some((index, WorkStopReason::StillDisconnected(cause))),
+        _ => Some((index, reason)),
+    }
 }
 
 /// Returns the step in which a holder aborts its work or steps down, if it does.

@@ -4,6 +4,7 @@
 
 use locksim_model::activity::Blocker;
 use locksim_model::causes::ObservedFault;
+use locksim_model::event::DisconnectionCause;
 use locksim_model::event::{Period, SkipReason, Token};
 use locksim_model::{ClientId, Duration, Fault, FaultKind, ServerId, Time};
 
@@ -182,6 +183,8 @@ pub enum ExpiryCause {
     WriteInFlight,
     /// A renewal fails because of a fault of this kind, and no other follows in time.
     NoRetry(FaultKind),
+    /// An outage is over in time for a renewal, but the holder still has no working connection.
+    StillDisconnected(DisconnectionCause),
     /// The holder's library has given up on the lock, and no longer renews it.
     GivenUp,
     /// The holder's library has replaced its session, and the lock belongs to the old one.
@@ -533,6 +536,8 @@ pub enum WorkStopReason {
     RenewalDeadline,
     /// Its renewal deadline passes while a request still hangs, although the outage is over.
     HungRenewal,
+    /// Its time is up while it still has no working connection, although the outage is over.
+    StillDisconnected(DisconnectionCause),
     /// Its library has not heard from the service, and assumes that the lock is lost.
     Timeout,
     /// The service answers its watch of the lock with errors.

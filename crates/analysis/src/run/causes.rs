@@ -2,7 +2,7 @@
 
 use locksim_model::activity::{Activity, Blocker};
 use locksim_model::causes::{ActivitySpan, Denial, EndingFault, FailedMessages, SentWrite};
-use locksim_model::event::{LockEndReason, MessageTopic};
+use locksim_model::event::{DisconnectionCause, LockEndReason, MessageTopic};
 use locksim_model::fact::{AbandonReason, LeaseOrigin, MessageFate};
 use locksim_model::{ClientId, Duration, EventKind, Interval, Route, Time};
 
@@ -39,11 +39,37 @@ impl Run {
                     && matches!(header.route, Route::ToService(None) | Route::FromService(None))
                     && matches!(
                         fate,
-                        MessageFate::Dropped | MessageFate::Unanswered | MessageFate::Refused
+                        MessageFate::Dropped
+                            | MessageFate::Disconnected
+                            | MessageFate::Unanswered
+                            | MessageFate::Refused
                     )
                     && causes[*fault].topic.is_none()
             },
         )
+    }
+
+    /// Returns the spans after an outage in which `client` still has no working connection, each with
+    /// its cause.
+    pub fn disconnections(
+        &self,
+        client: ClientId,
+    ) -> impl Iterator<Item = (Interval, DisconnectionCause)> {
+        self.trace.events.iter().filter_map(move |event| match event.kind {
+            EventKind::StillDisconnected { cause, until } if event.client() == Some(client) => {
+                Some((Interval { from: event.at, to: until }, cause))
+            }
+            _ => None,
+        })
+    }
+
+    /// Returns why `client` has no working connection `at` a time after an outage, if it has none.
+    pub(crate) fn disconnection_at(
+        &self,
+        client: ClientId,
+        at: Time,
+    ) -> Option<DisconnectionCause> {
+        self.disconnections(client).find(|(span, _)| span.contains(at)).map(|(_, cause)| cause)
     }
 
     /// Iterates over the parts of `span` in which `client` waits for the lock, each with its blocker.

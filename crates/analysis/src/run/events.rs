@@ -300,6 +300,7 @@ pub fn extends_timeline(kind: &EventKind) -> bool {
             | EventKind::KeySet { .. }
             | EventKind::KeyRemoved { .. }
             | EventKind::ServerUp
+            | EventKind::Reconnected
             | EventKind::SplitBrainEnded { .. }
             | EventKind::PartitionHealed { .. }
     )

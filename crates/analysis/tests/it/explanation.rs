@@ -118,7 +118,10 @@ fn is_start_of(fault: FaultKind, kind: EventKind) -> bool {
         ),
         FaultKind::Restart => matches!(kind, E::ServerDown { .. }),
         FaultKind::Failover => matches!(kind, E::LeaderLost | E::ReplicaPromoted { .. }),
-        FaultKind::Outage | FaultKind::RefusingOutage | FaultKind::StateLossOutage => {
+        FaultKind::Outage
+        | FaultKind::RefusingOutage
+        | FaultKind::DroppingOutage
+        | FaultKind::StateLossOutage => {
             matches!(kind, E::OutageBegan { .. })
         }
         FaultKind::Revoke => matches!(kind, E::LockEnded { .. } | E::WaiterRemoved { .. }),

@@ -69,7 +69,9 @@ const WRITTEN: &[&str] = &[
     "library=shedlock&lease=30&work=29.5&starts=0,30.2&scenario=custom&faults=partition:A-service:0.001:0.8",
     "library=redis-py&lease=5&scenario=custom&faults=stop:A:0.001",
     "library=redisson&scenario=revoke",
-    "library=redis-py&scenario=outage",
+    "library=redis-py&scenario=outage&request-timeout=0.5&request-retries=0",
+    "library=redisson&work=60&scenario=custom&faults=drop:service:9:3",
+    "library=client-go&scenario=custom&faults=drop:service:3:2",
 ];
 
 /// Returns the [`WRITTEN`] runs, and one for each service, workload, scenario and entry of [`SETTINGS`].
@@ -298,6 +300,9 @@ claims! {
     S::LockEnd(_, Expired { cause: NoRetry(_), .. }) => [
         longer_lease(),
         with(no_faults, keeps_lock_longer),
+    ],
+    S::LockEnd(_, Expired { cause: StillDisconnected(_), .. }) => [
+        with(|params| params.connection = params.tuned_connection(), keeps_lock_longer),
     ],
     S::LockEnd(_, Expired { cause: GivenUp | ReplacedSession, .. }) => [with(no_faults, is_kept)],
     S::LockEnd(_, Expired { cause: SlowRenewal, .. }) => [
@@ -577,6 +582,12 @@ claims! {
             |trial| trial.changed.first_attempt(A).hold_ended_at > trial.at,
         )
             .only(|run| run.params().deadline.is_some()).hits(20),
+    ],
+    S::Ending(_, Ending::Abort { reason: WorkStopReason::StillDisconnected(_), .. }) => [
+        with(
+            |params| params.connection = params.tuned_connection(),
+            |trial| trial.changed.first_attempt(A).hold_ended_at > trial.at,
+        ),
     ],
     S::Ending(_, Ending::Abort { .. } | Ending::KeepsWorking { .. } | Ending::Completes(_)) => [
         inherent("it says how the work ends"),

@@ -3,7 +3,7 @@
 use locksim_analysis::Run;
 use locksim_analysis::assumption::is_evictable;
 use locksim_model::service::FailoverMode;
-use locksim_model::{ClientId, Duration, EventKind, OutageMode, Time, WorkloadKind};
+use locksim_model::{ClientId, Duration, EventKind, OutageMode, Start, Time, WorkloadKind};
 use locksim_params::library::{LibraryId, SymptomId};
 use locksim_params::{Params, PoolMode, RenewalChoice, Resolved, Scenario, schema};
 use serde::{Deserialize, Serialize};
@@ -142,12 +142,16 @@ fn runs_with(cause: SymptomCause, lock: Params) -> Vec<Params> {
             vec![scenario(Scenario::Pause, long), scenario(Scenario::CheckPause, long)]
         }
         SymptomCause::Partition => {
-            let faults = [holder_partition(long)].into();
-            vec![Params { faults, ..scenario(Scenario::Custom, long) }]
+            // A client without a timeout accepts a grant that has been held up for most of its lease.
+            let in_flight = Start::At(Time::ZERO + lock.latency * 3 / 2);
+            let late_grant = holder_partition(LEASE.saturating_sub(SECOND)).with_start(in_flight);
+            [holder_partition(long), late_grant]
+                .map(|fault| Params { faults: [fault].into(), ..scenario(Scenario::Custom, long) })
+                .into()
         }
-        SymptomCause::Outage => {
-            vec![outage(OutageMode::Hang, long), outage(OutageMode::Refuse, long)]
-        }
+        SymptomCause::Outage => [OutageMode::Hang, OutageMode::Refuse, OutageMode::Drop]
+            .map(|mode| outage(mode, long))
+            .into(),
         SymptomCause::Restart => {
             let mut runs = Vec::new();
             if !lock.profile().persists_locks() {

@@ -3,6 +3,7 @@
 use locksim_model::Duration;
 use locksim_params::Resolved;
 
+use super::connection::with_tuned_connection;
 use super::requirement::{Measurement, RequiredValues, Requirement};
 use super::rounding::DurationGrid;
 use super::sizing::{Goal, shortest, size, trim};
@@ -23,7 +24,7 @@ pub struct Conflict {
 impl Conflict {
     /// Finds the conflict in `required`, for which `lock` must have no fix.
     pub(super) fn of(lock: &Resolved, required: RequiredValues) -> Conflict {
-        if required.resets_connection_of(lock) {
+        if required.has_fatal_outage_for(lock) {
             let requirement = Requirement::Outage;
             return Conflict {
                 requirement,
@@ -33,6 +34,7 @@ impl Conflict {
         }
 
         let patient = RequiredValues { failover_time: None, ..required };
+        let lock = &with_tuned_connection(lock, required).unwrap_or(*lock);
         let tuning = Tuning::new(with_hold_and_attempts(lock, required));
         let lock = fastest(tuning, patient)
             .or_else(|| size(&tuning, Goal::bare(patient)))

@@ -1,8 +1,9 @@
 //! Decides which requirements can be checked with what is known about a lock.
 
-use locksim_params::Key;
+use locksim_model::ServiceKind;
 use locksim_params::library::syntax::Unmodeled;
 use locksim_params::schema::{self, name};
+use locksim_params::{CONNECTION_KEYS, Key};
 
 use super::requirement::Requirement::{
     self, Attempts, FailoverTime, LibraryRules, Outage, Partition, Pause, Period, Skew, Work,
@@ -56,11 +57,7 @@ fn affected_by(feature: Unmodeled, query: &CheckQuery) -> &'static [Requirement]
     match feature {
         Unmodeled::ReadLock | Unmodeled::QueuedJob => Requirement::ALL,
         Unmodeled::ErrorPolicy => &[Pause, Outage, Partition],
-        Unmodeled::Provider
-        | Unmodeled::OwnClient
-        | Unmodeled::Timeouts
-        | Unmodeled::RenewalOptions
-        | Unmodeled::Failsafe => &[Outage],
+        Unmodeled::Provider | Unmodeled::RenewalOptions | Unmodeled::Failsafe => &[Outage],
         // On Kubernetes, no event tells a replica that the leader key has expired.
         Unmodeled::OtherDcs => &[Outage, FailoverTime],
         Unmodeled::WatchdogMargin => &[Pause, Outage],
@@ -91,10 +88,28 @@ pub fn depends_on(query: &CheckQuery, requirement: Requirement, key: &Key) -> bo
         name::RETRY if query.lock.profile().expires() => &[Attempts, FailoverTime],
         name::RETRY => &[Attempts],
         name::HOLD => &[LibraryRules, Period, Skew],
+        name::REQUEST_TIMEOUT if awaits_release(query) => &[Outage, Partition],
+        // A lease that is never renewed needs no connection, unless its request can shorten it.
+        _ if CONNECTION_KEYS.contains(&key) => {
+            let lock = *query.run().setup();
+            if lock.has_renewals() || lock.service.kind() == ServiceKind::ShedLock {
+                &[Outage]
+            } else {
+                &[]
+            }
+        }
         name::SHUTDOWN => &[Partition],
         name::ABORT => &[Pause, Outage, Partition],
         name::DEADLINE | name::RENEW_THRESHOLD => &[LibraryRules, Work, Pause, Outage, Partition],
         _ => Requirement::ALL,
     };
     affected.contains(&requirement)
+}
+
+/// Returns whether a leader that cannot renew keeps leading until its release request fails.
+pub fn awaits_release(query: &CheckQuery) -> bool {
+    let lock = *query.run().setup();
+    lock.workload.kind().is_leader()
+        && lock.profile().is_timed_by_waiters()
+        && lock.releases_at_shutdown
 }

@@ -1,6 +1,7 @@
 //! Everything that is known about one set of settings. It is measured, judged and reported, in that
 //! order, so a status never depends on which findings are shown.
 
+mod guessing;
 mod judging;
 mod measuring;
 mod reporting;

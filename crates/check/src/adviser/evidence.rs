@@ -50,7 +50,7 @@ impl Evidence {
 
 /// Returns the run that tests `requirement` with the worst-case timing for these settings.
 fn worst_case_run(requirement: Requirement, lock: &Resolved, required: RequiredValues) -> Evidence {
-    let base = required.base_run(lock);
+    let base = required.base_run_for(requirement, lock);
     let run = *base.setup();
     let workload = run.workload;
     let work = run.max_work_duration();
@@ -163,12 +163,12 @@ fn takeover_time(run: &Setup) -> Option<Duration> {
     Some(events.find(|event| matches!(event.kind, EventKind::Acquired { .. }))?.at.since(crash.at))
 }
 
-/// Returns `run` with the seed that maximizes the overlap of the two leaders.
+/// Returns `run` with the seed that maximizes the overlap of the two leaders. The longest backoffs are
+/// not the worst for that, because they also delay the successor.
 fn with_max_leader_overlap(run: Setup) -> Setup {
-    let seeds =
-        0..if run.is_random() && run.backoff == Backoff::Seeded { OVERLAP_SEED_COUNT } else { 1 };
-    let runs = seeds.map(|seed| Setup { seed, ..run });
-    runs.max_by_key(|seeded| Outcome::of(seeded).work_overlap).unwrap_or(run)
+    let seeds = 0..if run.is_random() { OVERLAP_SEED_COUNT } else { 0 };
+    let runs = seeds.map(|seed| Setup { seed, backoff: Backoff::Seeded, ..run });
+    runs.chain([run]).max_by_key(|run| Outcome::of(run).work_overlap).unwrap_or(run)
 }
 
 /// Returns the scenario of `run` with the lock settings of `query`.

@@ -19,6 +19,7 @@
 mod advice;
 mod causes;
 mod conflict;
+mod connection;
 mod coverage;
 mod evaluation;
 mod evidence;
@@ -47,15 +48,15 @@ use locksim_model::{Duration, JobTrigger, OutageMode, Outcome};
 use locksim_params::library::syntax::Unmodeled;
 use locksim_params::{Params, Resolved, schema};
 use propose::propose;
-use requirement::RequiredValues;
 pub use requirement::{Measurement, Requirement, effective_settings, with_margin};
+use requirement::{RequiredValues, UnstatedConnection};
 pub use status::{LockStatus, RequirementStatus, RequirementStatusKind, WarningPolicy};
 pub use tradeoff::{LeaseTradeoff, lease_tradeoffs};
 pub use tuning::{drift_tolerance, lease_to_hold_ratio};
 
 pub use crate::finding_id::{FindingId, Severity};
 use crate::input::Provenance;
-use crate::query::{CheckQuery, RequirementKey, Setting, changed_settings};
+use crate::query::{CheckQuery, KeywordSet, RequirementKey, Setting, changed_settings};
 
 /// The result of checking a lock.
 #[derive(Clone, PartialEq, Debug)]
@@ -115,10 +116,12 @@ pub fn with_proposed_settings(run: &Resolved) -> Option<Resolved> {
     // A pause delays a job's timer too.
     required.skew = required.skew.or(required.pause.map(|_| Duration::ZERO));
     // Unlike a stated outage, the run's outage has a known form.
-    let mut modes = run.setup().faults.iter().filter_map(|fault| OutageMode::from_kind(fault.kind));
-    if modes.all(|mode| mode == OutageMode::Hang) {
-        required.outage_modes = &[OutageMode::Hang];
-    }
+    let modes = run.setup().faults.iter().filter_map(|fault| OutageMode::from_kind(fault.kind));
+    // No setting helps against a loss of state, so only the refusal that comes with it is required.
+    let modes =
+        modes.map(|mode| if mode == OutageMode::LoseState { OutageMode::Refuse } else { mode });
+    required.outage_modes = KeywordSet::EMPTY.with(modes.chain([OutageMode::Hang]));
+    required.unstated_connection = UnstatedConnection::Ideal;
 
     let follow = |query, id| Advice::for_finding(id, &query).map_or(query, |advice| advice.query);
     let safeguards = [
@@ -171,12 +174,9 @@ fn can_propose_fix(current: &Evaluation) -> bool {
     // A lock that is held across runs sets the job's real rate, which a fix must not change.
     let sets_rate = query.unmodeled.contains(Unmodeled::NoRelease)
         || (current.fails(Requirement::Period) && query.lock.hold >= query.lock.every * 2);
-    // Older versions of client-go wait for a release without limit, which no lease outlasts.
-    let may_hang =
-        query.unmodeled.contains(Unmodeled::OwnClient) && query.run().setup().releases_at_shutdown;
     // A fix would start from the library’s minimum, and leave the zero in place.
     let has_zero = query.unmodeled.contains(Unmodeled::ZeroTimeout);
-    if has_zero || is_blind || may_hang || sets_rate {
+    if has_zero || is_blind || sets_rate {
         return false;
     }
     current.can_simulate()

@@ -6,6 +6,7 @@ use std::cmp::{Ordering, Reverse};
 use locksim_model::OutageMode;
 use locksim_params::{Resolved, schema};
 
+use super::connection::{with_tuned_connection, without_needless_tuning};
 use super::requirement::{RequiredValues, Requirement, effective_settings};
 use super::rounding::{DurationGrid, SECOND};
 use super::sizing::{Goal, size};
@@ -16,11 +17,27 @@ use crate::query::is_configurable;
 /// Returns the proposed settings, which equal `lock` if nothing is better, or `None` if no
 /// durations meet the requirements.
 pub fn propose(lock: &Resolved, required: RequiredValues) -> Option<Resolved> {
-    if required.resets_connection_of(lock) {
+    if required.has_fatal_outage_for(lock) {
         return None;
     }
     let lock = &with_watch_retry(lock, required);
-    with_longest_hold(lock, required).or_else(|| with_shorter_hold(lock, required))
+    let with_durations = |lock: &Resolved| {
+        with_longest_hold(lock, required).or_else(|| with_shorter_hold(lock, required))
+    };
+
+    // A tuned connection costs no failover time, unlike a longer lease.
+    let Some(tuned) = with_tuned_connection(lock, required).as_ref().and_then(with_durations)
+    else {
+        return with_durations(lock);
+    };
+    let fixed = without_needless_tuning(tuned, lock, required);
+    if fixed.params().connection != lock.params().connection {
+        return Some(fixed);
+    }
+
+    // These durations need no tuning, so a shorter lease may not either.
+    let lease = |lock: &Resolved| lock.setup().granted_lease();
+    Some(with_durations(lock).filter(|plain| lease(plain) <= lease(&fixed)).unwrap_or(fixed))
 }
 
 /// Returns `lock` with a holder that retries its watch for longer than the required outage. No lease
@@ -29,7 +46,7 @@ fn with_watch_retry(lock: &Resolved, required: RequiredValues) -> Resolved {
     let padded = required.with_margin();
     let Some(outage) = padded.outage else { return *lock };
     let may_help = is_configurable(lock.params(), &schema::WATCH_RETRY)
-        && required.outage_modes.contains(&OutageMode::Refuse)
+        && required.outage_modes.contains(OutageMode::Refuse)
         && padded.is_refuted(Requirement::Outage, lock);
     if !may_help {
         return *lock;

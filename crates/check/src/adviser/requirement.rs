@@ -11,10 +11,6 @@ use locksim_params::{Resolved, keyword_enum, ranges};
 use super::rounding::SECOND;
 use crate::query::{CheckQuery, KeywordSet, RequirementKey};
 
-/// The kinds of outage that the outage tolerance covers. No setting helps if a server loses its
-/// locks, so that is a finding of its own.
-const OUTAGE_MODES: &[OutageMode] = &[OutageMode::Hang, OutageMode::Refuse];
-
 keyword_enum! {
     /// A condition that the settings must satisfy. Each variant's string identifies it in the JSON
     /// output.
@@ -95,6 +91,9 @@ pub struct Measurement {
     pub limit: Limit,
     /// For the outage tolerance, the form of outage that is tolerated least.
     pub outage_mode: Option<OutageMode>,
+    /// For the outage tolerance, the limit for each form that was measured, by its place in
+    /// [`OutageMode::ALL`].
+    by_outage_mode: [Option<LimitValue>; OutageMode::ALL.len()],
     /// The fault-free run on which the example run in `limit` is based.
     pub base: Resolved,
 }
@@ -103,7 +102,20 @@ impl Measurement {
     /// Returns the measurement for a pass/fail requirement.
     pub(super) fn pass_fail(is_met: bool, base: Resolved, witness: Setup) -> Measurement {
         let limit = pass_fail_limit(is_met, witness);
-        Measurement { required: None, is_met: Some(is_met), limit, outage_mode: None, base }
+        Measurement {
+            required: None,
+            is_met: Some(is_met),
+            limit,
+            outage_mode: None,
+            by_outage_mode: Default::default(),
+            base,
+        }
+    }
+
+    /// Returns the tolerance for each form of outage that was measured.
+    pub fn outage_limits(&self) -> impl Iterator<Item = (OutageMode, LimitValue)> + use<> {
+        let limits = OutageMode::ALL.iter().zip(self.by_outage_mode);
+        limits.filter_map(|(mode, limit)| Some((*mode, limit?)))
     }
 
     /// Returns whether the settings are known to miss the requirement.
@@ -122,6 +134,15 @@ fn pass_fail_limit(is_met: bool, witness: Setup) -> Limit {
     Limit { duration: if is_met { LimitValue::Unbounded } else { LimitValue::Impossible }, witness }
 }
 
+/// What stands for the connection of a lock that has neither a library nor any setting for one.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum UnstatedConnection {
+    /// The connection of the service's usual client, because the lock is somebody's real one.
+    Usual,
+    /// The ideal connection, because the lock is that of a simulated run.
+    Ideal,
+}
+
 /// The durations that a lock must tolerate or achieve. `None` means that nothing is required.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct RequiredValues {
@@ -132,7 +153,9 @@ pub struct RequiredValues {
     pub waived_pause: Duration,
     pub outage: Option<Duration>,
     /// The forms that the outage can take. Never empty.
-    pub outage_modes: &'static [OutageMode],
+    pub outage_modes: KeywordSet<OutageMode>,
+    /// The connection with which a lock is exposed to an outage if it states none.
+    pub unstated_connection: UnstatedConnection,
     pub acquire_time: Option<Duration>,
     pub failover_time: Option<Duration>,
     /// The gap of an irregular schedule within which the failover time must be met.
@@ -156,7 +179,8 @@ impl RequiredValues {
             skew: query.required_value(RequirementKey::Skew),
             waived_pause: Duration::ZERO,
             outage: query.required_value(RequirementKey::Outage),
-            outage_modes: OUTAGE_MODES,
+            outage_modes: query.requirements.required_outage_modes(),
+            unstated_connection: UnstatedConnection::Usual,
             acquire_time: query.required_value(RequirementKey::AcquireTime),
             failover_time: query.required_value(RequirementKey::FailoverTime),
             longest_gap: query.longest_gap,
@@ -256,6 +280,23 @@ impl RequiredValues {
         work.map_or(*lock, |work| lock.edit(|params| params.work = work)).to_custom()
     }
 
+    /// Returns the [base run](Self::base_run) in which `requirement` is measured.
+    pub fn base_run_for(self, requirement: Requirement, lock: &Resolved) -> Resolved {
+        if requirement == Requirement::Outage
+            && self.unstated_connection == UnstatedConnection::Usual
+        {
+            return self.base_run(&lock.with_real_connection());
+        }
+        self.base_run(lock)
+    }
+
+    /// Returns the required forms of outage, without any that does the same to `run` as another.
+    fn distinct_outages(self, run: &Setup) -> impl Iterator<Item = OutageMode> + use<> {
+        KeywordSet::EMPTY
+            .with(self.outage_modes.iter().map(|mode| run.distinct_outage(mode)))
+            .iter()
+    }
+
     /// Returns `base` with a lease that lasts for as long as its holder has no rival. With a key per
     /// period, nobody takes an expired lock before the next run is due.
     fn exclusive_run(self, base: &Resolved) -> Setup {
@@ -277,7 +318,7 @@ impl RequiredValues {
 
     /// Checks `lock` against one requirement, with worst-case timing.
     pub fn measure(self, requirement: Requirement, lock: &Resolved) -> Measurement {
-        let mut base = self.base_run(lock);
+        let mut base = self.base_run_for(requirement, lock);
         if requirement == Requirement::FailoverTime
             && let Some(gap) = self.longest_gap
         {
@@ -287,6 +328,7 @@ impl RequiredValues {
         let run = &if is_tolerance { self.exclusive_run(&base) } else { *base.setup() };
 
         let mut outage_mode = None;
+        let mut by_outage_mode = [None; OutageMode::ALL.len()];
         let mut limit = match requirement {
             Requirement::LibraryRules => {
                 pass_fail_limit(lock.params().rule_violation().is_none(), *run)
@@ -299,8 +341,11 @@ impl RequiredValues {
             Requirement::Skew => skew_tolerance(run),
             Requirement::Pause => pause_tolerance(run),
             Requirement::Outage => {
-                let limits =
-                    self.outage_modes.iter().map(|&mode| (mode, outage_tolerance(run, mode)));
+                let limits = self.distinct_outages(run).map(|mode| {
+                    let limit = outage_tolerance(run, mode);
+                    by_outage_mode[mode as usize] = Some(limit.duration);
+                    (mode, limit)
+                });
                 // A known failure counts even if another form of outage is unknown.
                 let may_pass = |limit: LimitValue| {
                     limit == LimitValue::Unknown || limit.covers(self.outage.unwrap_or_default())
@@ -325,18 +370,18 @@ impl RequiredValues {
             None if is_broken(requirement, limit, run) => Some(false),
             None => None,
         };
-        Measurement { required, is_met, limit, outage_mode, base }
+        Measurement { required, is_met, limit, outage_mode, by_outage_mode, base }
     }
 
     /// Returns whether `lock` can be shown to miss a requirement without knowing its limit.
     pub fn is_refuted(self, requirement: Requirement, lock: &Resolved) -> bool {
-        let run = self.exclusive_run(&self.base_run(lock));
+        let run = self.exclusive_run(&self.base_run_for(requirement, lock));
         let Some(value) = self.value_for(requirement, &run) else { return false };
         let loses_lock = |disruption| ToleranceSearch::new(&run, disruption).loses_lock(value);
         match requirement {
             Requirement::Pause => loses_lock(Disruption::Pause),
             Requirement::Outage => {
-                self.outage_modes.iter().any(|mode| loses_lock(Disruption::Outage(*mode)))
+                self.distinct_outages(&run).any(|mode| loses_lock(Disruption::Outage(mode)))
             }
             // Failover takes at least a lease.
             Requirement::FailoverTime => lock.setup().profile().lease() > Some(value),
@@ -344,12 +389,17 @@ impl RequiredValues {
         }
     }
 
-    /// Returns whether the required outage resets the connection to which `lock` is tied, so that no
-    /// setting can meet it.
-    pub fn resets_connection_of(self, lock: &Resolved) -> bool {
+    /// Returns whether a required form of outage ends `lock` at once, so that no setting can meet it. That
+    /// form resets the connection to which the lock is tied, or loses the lock itself.
+    pub fn has_fatal_outage_for(self, lock: &Resolved) -> bool {
+        let run = lock.setup();
+        let is_fatal = |mode| match mode {
+            OutageMode::Hang | OutageMode::Drop => false,
+            OutageMode::Refuse => !run.profile().has_lease(),
+            OutageMode::LoseState => true,
+        };
         self.outage.is_some_and(|outage| !outage.is_zero())
-            && self.outage_modes.contains(&OutageMode::Refuse)
-            && !lock.setup().profile().has_lease()
+            && self.distinct_outages(run).any(is_fatal)
     }
 
     /// Returns the first requirement that `lock` does not meet.
@@ -381,14 +431,14 @@ impl RequiredValues {
     /// result is approximate because shorter faults are not tested, and a shorter fault can be
     /// worse if it ends during a reconnect.
     pub fn is_tolerated_by(self, lock: &Resolved) -> bool {
-        let run = self.exclusive_run(&self.base_run(lock));
-        let survives =
-            |disruption, duration| ToleranceSearch::new(&run, disruption).tolerates(duration);
         let survives_outage = |outage: Duration| {
+            let run = self.exclusive_run(&self.base_run_for(Requirement::Outage, lock));
+            let search = |mode| ToleranceSearch::new(&run, Disruption::Outage(mode));
             outage.is_zero()
-                || self.outage_modes.iter().all(|&mode| survives(Disruption::Outage(mode), outage))
+                || self.distinct_outages(&run).all(|mode| search(mode).tolerates(outage))
         };
-        survives(Disruption::Pause, self.pause.unwrap_or_default())
+        let run = self.exclusive_run(&self.base_run(lock));
+        ToleranceSearch::new(&run, Disruption::Pause).tolerates(self.pause.unwrap_or_default())
             && self.outage.is_none_or(survives_outage)
     }
 

@@ -89,6 +89,10 @@ fn may_be_handled(id: FindingId, query: &CheckQuery) -> bool {
         FindingId::ClientClocks => query.lacks(&schema::DB_TIME),
         // Many jobs poll for work, and can safely run again.
         FindingId::JobCanRepeat => query.is_protected() != Some(false) && query.symptom.is_none(),
+        // Every user of the service shares this risk, but it defeats a required outage tolerance.
+        FindingId::LockLostInFailover => {
+            query.requirements.outage.is_none() || query.is_protected() == Some(true)
+        }
         _ => false,
     }
 }

@@ -1,12 +1,13 @@
 //! Chooses the durations for one [`Tuning`].
 
+use locksim_model::limits::LimitValue;
 use locksim_model::{Duration, Setup};
 use locksim_params::{Resolved, schema};
 
 use super::requirement::{RequiredValues, Requirement};
 use super::rounding::{DurationGrid, SECOND};
 use super::tuning::{Tuning, configurable_deadline, with_deadline};
-use crate::query::{Setting, is_configurable};
+use crate::query::{KeywordSet, Setting, is_configurable};
 
 /// The maximum number of candidates to check against all requirements. The full check is slow, so a
 /// quick test filters the candidates first.
@@ -38,14 +39,25 @@ impl Goal {
         let tolerance =
             |requirement| self.required.measure(requirement, current).limit.duration.finite();
         let pause = tolerance(Requirement::Pause);
-        let outage = tolerance(Requirement::Outage);
-        Goal { floor: RequiredValues { pause, outage, ..self.required }, ..self }
+
+        // A form of outage that is not tolerated at all must not hide what the others stand to lose.
+        let limits = self.required.measure(Requirement::Outage, current).outage_limits();
+        let kept: Vec<_> =
+            limits.filter(|(_, limit)| limit.covers(Duration::from_millis(1))).collect();
+        let outage = kept.iter().map(|(_, limit)| *limit).min().and_then(LimitValue::finite);
+        let outage_modes = match outage {
+            Some(_) => KeywordSet::EMPTY.with(kept.iter().map(|(mode, _)| *mode)),
+            None => self.required.outage_modes,
+        };
+        Goal { floor: RequiredValues { pause, outage, outage_modes, ..self.required }, ..self }
     }
 
     /// Lowers the goal to what `lock` achieves, or to the bare requirements if that is unknown.
     fn limited_to(self, lock: &Resolved) -> Goal {
-        let [margin, floor] = [self.margin, self.floor]
-            .map(|values| values.achieved_by(lock, self.required).unwrap_or(self.required));
+        let [margin, floor] = [self.margin, self.floor].map(|values| {
+            let base = RequiredValues { outage_modes: values.outage_modes, ..self.required };
+            values.achieved_by(lock, base).unwrap_or(self.required)
+        });
         Goal { margin, floor, ..self }
     }
 

@@ -222,8 +222,8 @@ pub fn drift_tolerance(run: &Resolved) -> Option<u64> {
 /// Returns the time that a leader with a renewal deadline takes to step down once its renewals fail.
 fn step_down_timeout(lock: &Resolved) -> Option<Duration> {
     let deadline = lock.setup().renewal_deadline()?;
-    // Only a manager is known to give its release request a timeout of half the deadline.
-    let release = if lock.params().manager { deadline / 2 } else { deadline };
+    // The release has a deadline of its own, even if its request has no timeout.
+    let release = lock.with_real_connection().setup().request_timeout().min(deadline);
     Some(deadline + release * u64::from(lock.setup().releases_at_shutdown))
 }
 

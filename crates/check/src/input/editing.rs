@@ -54,7 +54,7 @@ impl Input {
     #[must_use]
     pub fn confirmed(self, keys: KeySet) -> Input {
         keys.keys().fold(self, |input, key| {
-            let query = input.query.with_value(key, input.query.lock.get(key));
+            let query = input.query.with_value(key, input.query.lock.explicit_value(key));
             input.edited(query, Some(key))
         })
     }

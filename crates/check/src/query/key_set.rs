@@ -55,6 +55,12 @@ impl<'a> FromIterator<&'a Key> for KeySet {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct KeywordSet<T>(u64, PhantomData<T>);
 
+impl<T: Keyword> Default for KeywordSet<T> {
+    fn default() -> Self {
+        Self::EMPTY
+    }
+}
+
 impl<T: Keyword> KeywordSet<T> {
     /// The set without any member.
     pub const EMPTY: Self = KeywordSet(0, PhantomData);

@@ -1,8 +1,11 @@
 //! The user's requirements, as given in the URL.
 
-use locksim_model::Duration;
+use locksim_model::{Duration, OutageMode};
+use locksim_params::schema::name;
 use locksim_params::{Keyword, Value, ValueKind, keyword_enum, ranges};
 use locksim_view::Resource;
+
+use super::KeywordSet;
 
 /// The name of the URL parameter for [`Requirements::protects`].
 pub const PROTECTS_KEY: &str = "protects";
@@ -79,6 +82,8 @@ pub struct Requirements {
     pub skew: Option<Duration>,
     /// The longest outage of the lock service.
     pub outage: Option<Duration>,
+    /// The forms that the outage can take. Empty if they are not stated.
+    pub outage_modes: KeywordSet<OutageMode>,
     /// The longest acceptable failover time after a crash.
     pub failover_time: Option<Duration>,
     /// The time for which a waiter must keep trying to acquire the lock.
@@ -88,7 +93,16 @@ pub struct Requirements {
 impl Requirements {
     /// Returns the names of the URL parameters of all fields.
     pub fn names() -> impl Iterator<Item = &'static str> {
-        RequirementKey::KEYWORDS.iter().copied().chain([PROTECTS_KEY, STORE_KEY])
+        RequirementKey::KEYWORDS.iter().copied().chain([name::OUTAGE_MODE, PROTECTS_KEY, STORE_KEY])
+    }
+
+    /// Returns the forms of outage that the lock must tolerate. No setting helps if a server loses its
+    /// locks, so that form counts only if it is stated.
+    pub fn required_outage_modes(self) -> KeywordSet<OutageMode> {
+        if self.outage_modes != KeywordSet::EMPTY {
+            return self.outage_modes;
+        }
+        KeywordSet::EMPTY.with([OutageMode::Hang, OutageMode::Refuse, OutageMode::Drop])
     }
 
     /// Returns the value for `key`, if one was given.
@@ -120,7 +134,7 @@ impl Requirements {
         let protects =
             self.protects.map(|resource| format!("{PROTECTS_KEY}={}", resource.keyword()));
         let store = self.store.map(|store| format!("{STORE_KEY}={}", store.keyword()));
-        durations.chain(protects).chain(store)
+        durations.chain(self.outage_modes.pair(name::OUTAGE_MODE)).chain(protects).chain(store)
     }
 
     fn field_mut(&mut self, key: RequirementKey) -> &mut Option<Duration> {

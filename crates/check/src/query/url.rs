@@ -12,8 +12,8 @@ use locksim_params::{
 };
 
 use super::{
-    CheckQuery, KeySet, PROTECTS_KEY, RequirementKey, Requirements, STORE_KEY, Setting, Store,
-    default_lock, lock_keys,
+    CheckQuery, KeySet, KeywordSet, PROTECTS_KEY, RequirementKey, Requirements, STORE_KEY, Setting,
+    Store, default_lock, lock_keys,
 };
 
 /// The name of the URL parameter for [`CheckQuery::longest_gap`].
@@ -54,14 +54,18 @@ fn parse_keyword<T: Keyword>(parser: &mut QueryParser, key: &'static str, text: 
     T::from_keyword(parser.parse_extra_key(key, &ValueKind::Choice(T::KEYWORDS), text)?.keyword()?)
 }
 
-/// Parses a comma-separated list of the keywords of `T`.
-fn parse_keywords<T: Keyword>(parser: &mut QueryParser, key: &'static str, text: &str) -> Vec<T> {
+/// Parses the items of a list of the keywords of `T`.
+fn parse_keywords<'a, T: Keyword>(
+    parser: &mut QueryParser,
+    key: &'static str,
+    words: impl Iterator<Item = &'a str>,
+) -> Vec<T> {
     let parse = |word| {
         let allowed = || ValueKind::Choice(T::KEYWORDS).describe_allowed();
         let notice = || Notice::invalid_value(key, word, allowed(), String::new());
         T::from_keyword(word).ok_or_else(|| parser.notices.push(notice())).ok()
     };
-    text.split(',').filter_map(parse).collect()
+    words.filter_map(parse).collect()
 }
 
 impl CheckQuery {
@@ -71,6 +75,7 @@ impl CheckQuery {
             schema::LIBRARY.name,
             schema::THEME.name,
             LONGEST_GAP_KEY,
+            schema::OUTAGE_MODE.name,
             PROTECTS_KEY,
             STORE_KEY,
             SYMPTOM_KEY,
@@ -135,18 +140,30 @@ impl CheckQuery {
                 PROTECTS_KEY => {
                     self.requirements.protects = parse_keyword(parser, PROTECTS_KEY, value)
                 }
+                schema::name::OUTAGE_MODE => {
+                    let modes = parse_keywords(parser, schema::name::OUTAGE_MODE, value.split(','));
+                    self.requirements.outage_modes = KeywordSet::EMPTY.with(modes);
+                }
                 STORE_KEY => self.requirements.store = parse_keyword(parser, STORE_KEY, value),
                 SYMPTOM_KEY => self.symptom = parse_keyword(parser, SYMPTOM_KEY, value),
                 ALLOW_KEY => {
-                    self.allowed = self.allowed.with(parse_keywords(parser, ALLOW_KEY, value))
+                    self.allowed =
+                        self.allowed.with(parse_keywords(parser, ALLOW_KEY, value.split(',')))
                 }
-                UNMODELED_KEY => {
-                    self.unmodeled =
-                        self.unmodeled.with(parse_keywords(parser, UNMODELED_KEY, value))
-                }
+                UNMODELED_KEY => self.parse_unmodeled(parser, value),
                 _ => parser.notices.push(CheckQuery::keys().unknown_key(name, value)),
             }
         }
+    }
+
+    /// Parses the list of what the model lacks. Two words of format 1 now stand for an unknown setting.
+    fn parse_unmodeled(&mut self, parser: &mut QueryParser, text: &str) {
+        let is_timeout = |word: &&str| ["timeouts", "own-client"].contains(word);
+        if text.split(',').any(|word| is_timeout(&word)) {
+            self.unknown = self.unknown.with(&schema::REQUEST_TIMEOUT);
+        }
+        let features = text.split(',').filter(|word| !is_timeout(word));
+        self.unmodeled = self.unmodeled.with(parse_keywords(parser, UNMODELED_KEY, features));
     }
 
     /// Returns whether a query string must have the setting `key`, because it has no default.

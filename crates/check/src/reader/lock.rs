@@ -5,7 +5,7 @@ use std::ops::{Range, RangeInclusive};
 use locksim_model::{Duration, ServiceKind, WorkloadKind};
 use locksim_params::library::syntax::{ConfigSyntax, Dialect, OptionSyntax, Reach, Unmodeled};
 use locksim_params::library::{LibraryId, LibrarySpec, SET_NX};
-use locksim_params::{Key, Keyword, Params, schema};
+use locksim_params::{CONNECTION_KEYS, Key, Keyword, Params, schema};
 
 use crate::query::{
     ASSUMED, CheckQuery, KeySet, KeywordSet, LONGEST_GAP_KEY, UNKNOWN, UNMODELED_KEY, keys_in,
@@ -109,6 +109,8 @@ pub struct FoundLock {
     pub defaults: Option<Vec<Reading>>,
     /// Whether the text creates the lock's client or its provider.
     pub(super) has_client: bool,
+    /// Whether the text creates the connection to the service.
+    pub(super) has_connection: bool,
     /// Whether the code waits for the lock without a time limit.
     pub waits_forever: bool,
     /// The settings that are unknown because another file may set them.
@@ -274,6 +276,10 @@ impl FoundLock {
     /// Returns whether a file that we cannot see may decide the setting `key`, although it has a value.
     pub fn is_guess(&self, key: &Key) -> bool {
         let syntax = self.kind.syntax;
+        if CONNECTION_KEYS.contains(&key) && self.reading(key).is_none() {
+            return !syntax.connections.is_empty() && !self.has_connection;
+        }
+
         let is_client_setting = syntax.can_assume(key)
             && syntax
                 .all_options()

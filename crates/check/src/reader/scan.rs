@@ -2,14 +2,14 @@
 
 use locksim_model::Duration;
 use locksim_params::library::syntax::{ConfigSyntax, Dialect, Reach, Unmodeled, ValueSyntax};
-use locksim_params::{Key, Keyword as _, Value, schema};
+use locksim_params::{CONNECTION_KEYS, Key, Keyword as _, Value, schema};
 
 use super::constants::{Origin, is_redeclared};
 use super::evaluate::evaluate;
 use super::lock::{FoundLock, LockKind, Reading, Role};
 use super::sites::{LockSite, Occurrence, declarations, find_locks, find_options};
 use super::source::{Kind, LexerRules, Source, file_dialect};
-use super::values::{OptionValue, bare_unit, interpret};
+use super::values::{Interpreted, OptionValue, bare_unit, derive, interpret};
 use crate::query::{KeySet, KeywordSet};
 
 /// The largest number of locks in one text.
@@ -29,6 +29,8 @@ pub(super) struct Scan<'a> {
     kind: LockKind,
     /// The number of clients that the text creates.
     client_count: usize,
+    /// The number of connections that the text creates.
+    connection_count: usize,
     /// Each option, with the lock that it belongs to.
     options: Vec<(Occurrence, Option<usize>)>,
 }
@@ -49,9 +51,12 @@ impl<'a> Scan<'a> {
         }
 
         let source = tokenize(text, syntax);
-        let client_count = syntax.clients.iter().flat_map(|client| source.calls(client)).count();
+        let count = |calls: &[&str]| calls.iter().flat_map(|call| source.calls(call)).count();
+        let client_count = count(syntax.clients);
+        let connection_count = count(syntax.connections);
         let locks = find_locks(&source, syntax, MAX_LOCKS + 1);
-        let mut scan = Scan { source, locks, kind, client_count, options: Vec::new() };
+        let mut scan =
+            Scan { source, locks, kind, client_count, connection_count, options: Vec::new() };
         if scan.locks.is_empty() || (file.is_some() && !scan.names_package()) {
             return None;
         }
@@ -254,6 +259,11 @@ impl<'a> Scan<'a> {
                     false
                 }
                 Reach::SoleLock => self.locks.len() == 1,
+                Reach::AllLocks
+                    if occurrence.option.key.is_some_and(|key| CONNECTION_KEYS.contains(&key)) =>
+                {
+                    self.connection_count <= 1
+                }
                 Reach::AllLocks => self.client_count <= 1,
             }
     }
@@ -296,7 +306,7 @@ impl<'a> Scan<'a> {
             return readings;
         }
 
-        let Some(interpreted) = interpret(&self.source, occurrence) else {
+        let Some(interpreted) = self.setting_value(occurrence) else {
             let remark = match option.value {
                 ValueSyntax::Opaque(reason) => reason,
                 ValueSyntax::Frequency(_) => "its argument may list several times",
@@ -350,6 +360,16 @@ impl<'a> Scan<'a> {
         [own].into_iter().chain(implied).collect()
     }
 
+    /// Returns the value that an option gives its setting, or `None` if the text does not determine it.
+    fn setting_value(&self, occurrence: &Occurrence) -> Option<Interpreted<'a>> {
+        let read = interpret(&self.source, occurrence)?;
+        let others = self.options.iter().map(|(found, _)| found);
+        Some(Interpreted {
+            value: derive(&self.source, occurrence.option, read.value, others)?,
+            ..read
+        })
+    }
+
     /// Returns whether the text names a client-wide option for `key` in a form that was not read.
     fn has_unread_option(&self, key: &Key) -> bool {
         let is_read = self.options.iter().any(|(found, _)| found.option.key == Some(key));
@@ -367,16 +387,15 @@ impl<'a> Scan<'a> {
             })
     }
 
-    /// Returns whether an option has the name or the value of the setting that cancels it.
-    fn repeats_setting(&self, lock: usize, found: &Occurrence) -> bool {
+    /// Returns whether an option has the name or the value of the lock's setting `key`.
+    fn repeats_setting(&self, lock: usize, found: &Occurrence, key: &Key) -> bool {
         let source = &self.source;
         let value = |option| {
             interpret(source, option)
                 .filter(|read| read.origin() != Origin::Fallback)
                 .map(|read| read.value)
         };
-        let claims = found.option.unless_same_as.map(|key| self.claims(lock, key));
-        claims.into_iter().flatten().any(|(setting, _)| {
+        self.claims(lock, key).into_iter().any(|(setting, _)| {
             source.slice(&setting.value) == source.slice(&found.value)
                 || value(found).is_some() && value(found) == value(setting)
         })
@@ -441,7 +460,15 @@ impl<'a> Scan<'a> {
     /// Returns the reading of a lock's setting `key`, which is unknown if its options disagree.
     /// Returns `None` if no option sets it.
     fn combined_reading(&self, lock: usize, key: &Key) -> Option<Reading> {
-        let claims = self.claims(lock, key);
+        let mut claims = self.claims(lock, key);
+        for (found, reading) in &mut claims {
+            if let Some((other, value)) = found.option.if_same_as
+                && self.repeats_setting(lock, found, other)
+            {
+                reading.value = Some(value.into());
+                reading.remark.clear();
+            }
+        }
         let (_, first) = claims.first()?;
 
         // Two schedules add up, even if each has the same period.
@@ -477,7 +504,7 @@ impl<'a> Scan<'a> {
         };
         self.options_of(Some(lock))
             .chain(outside)
-            .filter(|found| found.option.key.is_none() && !self.repeats_setting(lock, found))
+            .filter(|found| found.option.key.is_none())
             .take(MAX_OCCURRENCES)
             .filter(is_on)
             .collect()
@@ -555,6 +582,7 @@ impl<'a> Scan<'a> {
             dialect: source.dialect,
             defaults: self.defaults(),
             has_client: self.has_client(),
+            has_connection: self.connection_count > 0,
             waits_forever: self.waits_forever(site, &readings),
             contested: KeySet::default(),
             candidates: Vec::new(),

@@ -381,7 +381,10 @@ fn variables_from<'a>(source: &Source<'a>, origins: &[&str]) -> BTreeSet<&'a str
 
 /// Returns all places where the library's options are written.
 pub fn find_options(source: &Source, syntax: &'static ConfigSyntax) -> Vec<Occurrence> {
-    let options = syntax.all_options().filter(|option| !source.mentions(option.unless));
+    let options = syntax.all_options().filter(|option| {
+        !source.mentions(option.unless)
+            && (option.requires.is_empty() || source.mentions(option.requires))
+    });
     options
         .flat_map(|option| {
             option.sites.iter().flat_map(move |site| find_site(source, option, *site))

@@ -5,7 +5,7 @@ use croner::parser::{CronParser, Seconds};
 use jiff::SignedDuration;
 use jiff::civil::{DateTime, date};
 use locksim_model::Duration;
-use locksim_params::library::syntax::ValueSyntax;
+use locksim_params::library::syntax::{Derivation, OptionSyntax, ValueSyntax};
 use locksim_params::ranges;
 
 use super::constants::Origin;
@@ -114,6 +114,45 @@ pub fn interpret<'a>(source: &Source<'a>, occurrence: &Occurrence) -> Option<Int
     Some(Interpreted { value, expression: None })
 }
 
+/// Returns the setting that follows from the `value` of an option, or `None` if the text does not
+/// determine it. `all` are the options of the text.
+pub fn derive<'o>(
+    source: &Source,
+    option: &OptionSyntax,
+    value: OptionValue,
+    all: impl Iterator<Item = &'o Occurrence>,
+) -> Option<OptionValue> {
+    let is_zero = [OptionValue::Seconds(0.0), OptionValue::Count(0.0)].contains(&value);
+    if is_zero && let Some(keyword) = option.zero_keyword {
+        return Some(OptionValue::Keyword(keyword));
+    }
+
+    Some(match option.derivation {
+        None => value,
+        Some(Derivation::ZeroOnly) if is_zero => value,
+        Some(Derivation::ZeroOnly) => return None,
+        Some(Derivation::Scaled { factor, min }) => {
+            OptionValue::Seconds((value.seconds()? * factor).max(min))
+        }
+        Some(Derivation::Sum { min, other, default }) => {
+            let others: Vec<&Occurrence> = all.filter(|found| found.option.name == other).collect();
+            let addend = match others[..] {
+                [] => 0.0,
+                [only] => {
+                    let read = interpret(source, only)?;
+                    if read.origin() == Origin::Fallback {
+                        return None;
+                    }
+                    read.value.seconds()?
+                }
+                _ => return None,
+            };
+            let addend = if addend > 0.0 { addend } else { default };
+            OptionValue::Seconds(value.seconds()?.max(min) + addend)
+        }
+    })
+}
+
 /// Returns the number of items in an array literal, or `None` if `tokens` are something else or
 /// the array spreads another one.
 fn array_length(source: &Source, tokens: &Tokens) -> Option<usize> {
@@ -148,7 +187,7 @@ fn interpret_expression<'a>(
             OptionValue::Keyword(values[usize::from(is_on)])
         }
         (ValueSyntax::Cron, Scalar::Text(text)) => schedule_gap(text)?,
-        (ValueSyntax::Attempts, _) => OptionValue::Count(number?),
+        (ValueSyntax::Count, _) => OptionValue::Count(number?),
         (ValueSyntax::Retries, _) => OptionValue::Count(number? + 1.0),
         (_, value) => {
             let unit = bare_unit(source, occurrence)?;
@@ -185,7 +224,7 @@ pub fn bare_unit(source: &Source, occurrence: &Occurrence) -> Option<f64> {
             }
         }
         ValueSyntax::Cron
-        | ValueSyntax::Attempts
+        | ValueSyntax::Count
         | ValueSyntax::Retries
         | ValueSyntax::Length
         | ValueSyntax::Switch(_)

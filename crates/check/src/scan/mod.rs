@@ -7,12 +7,12 @@ mod join;
 mod sources;
 
 use locksim_params::library::LibrarySpec;
-use locksim_params::{Notice, schema};
+use locksim_params::{Key, Notice, schema};
 pub use sources::{Message, SourceFile, Sources};
 
 use crate::adviser::{Assessment, LockStatus, WarningPolicy, assess_with_provenance};
 use crate::input::Input;
-use crate::query::{ALLOW_KEY, CheckQuery, KeySet, Requirements, keys_in, value_in};
+use crate::query::{ALLOW_KEY, CheckQuery, Requirements, keys_in, value_in};
 use crate::reader::{Document, FoundLock, OtherLock, ReadError, StrayComment};
 use crate::symptoms::symptom_info;
 use crate::text::Report;
@@ -109,8 +109,9 @@ pub struct CheckedLock<'a> {
 impl CheckedLock<'_> {
     /// Returns the `key=value` pairs that would confirm the guesses on which the lock's pass depends.
     pub fn confirmations(&self) -> Vec<String> {
-        let confirmed = CheckQuery { assumed: KeySet::default(), ..self.input.query };
-        self.report.unconfirmed.keys().map(|key| confirmed.setting_pair(key)).collect()
+        let lock = &self.input.query.lock;
+        let pair = |key: &Key| [key.name, "=", &key.kind.print(lock.explicit_value(key))].concat();
+        self.report.unconfirmed.keys().map(pair).collect()
     }
 }
 

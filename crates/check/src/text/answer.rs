@@ -8,7 +8,7 @@ use locksim_params::library::{LibraryId, SymptomId};
 use locksim_params::{Keyword, ranges, schema};
 use locksim_view::Resource;
 use locksim_view::text::limits::format_exact_nowrap;
-use locksim_view::text::{capitalize, format_approx, join_with_and};
+use locksim_view::text::{backend_name, capitalize, format_approx, join_with_and};
 
 use super::changes::setting_name;
 use super::findings::{after_crash, describe_requirement};
@@ -204,6 +204,14 @@ pub fn requirement_results(evaluation: &Evaluation) -> Vec<String> {
             sentences.push(format!("{start} {}.", join_with_and(parts)));
         }
     }
+    let survives_outage =
+        evaluation.status(Requirement::Outage).is_some_and(RequirementStatus::is_met);
+    if survives_outage && evaluation.finding(FindingId::LockLostInFailover).is_some() {
+        let service = backend_name(evaluation.query.lock.service);
+        sentences.push(format!(
+            "It does not survive a restart or a failover in which {service} loses it."
+        ));
+    }
     if let Some(repetition) = repetition_by_pause(evaluation) {
         sentences.push(repetition);
     }
@@ -342,8 +350,6 @@ pub fn describe_reason(reason: UncheckedReason, query: &CheckQuery) -> String {
             Unmodeled::QueuedJob => "for a queued job, the mutex covers only the dispatch",
             Unmodeled::ErrorPolicy => "with this error policy, a holder may keep working while its connection is suspended",
             Unmodeled::Provider => "only ShedLock’s SQL providers are modeled",
-            Unmodeled::OwnClient => "the lock’s request timeout is not known to be half of RenewDeadline",
-            Unmodeled::Timeouts => "the client’s own timeouts and retries are not modeled",
             Unmodeled::Backoff => "the waiter’s own backoff or time limit is not modeled",
             Unmodeled::AdditiveRenewal => "the text has an extend() that does not spell out replace_ttl=True, and may therefore add to the remaining time. Only a renewal that resets it is modeled, such as reacquire()",
             Unmodeled::RenewalOptions => "options that change when a renewal succeeds are not modeled",

@@ -1,7 +1,7 @@
 //! Describes changes to lock settings, in the terms of the user's library.
 
 use locksim_model::ServiceKind;
-use locksim_params::schema::name;
+use locksim_params::schema::{self, name};
 use locksim_params::{Key, Params, RenewalChoice};
 use locksim_view::text::settings::describe_setting;
 use locksim_view::text::{capitalize, join_with_and, service_text};
@@ -21,6 +21,8 @@ pub fn describe_values(settings: &[Setting], lock: &Params) -> String {
 pub fn setting_name(setting: &Setting) -> String {
     match duration_name(setting.key, setting.service) {
         Some(generic) if setting.field.is_none() => format!("the {generic}"),
+        _ if setting.key == &schema::REQUEST_RETRIES => "the retries of a request".into(),
+        _ if setting.key == &schema::RENEW_RETRY => "the retry of a failed renewal".into(),
         _ => setting.name().into(),
     }
 }
@@ -38,6 +40,9 @@ pub fn duration_name(key: &Key, service: ServiceKind) -> Option<&'static str> {
         name::WATCH_RETRY => "watch’s retry time (MonitorRetries × MonitorRetryTime)",
         name::KEEPALIVE => service_text(service).connection().idle_check,
         name::MAX_WAIT => "maximum wait",
+        name::REQUEST_TIMEOUT => "request timeout",
+        name::SILENCE_TIMEOUT => "timeout for a silent connection",
+        name::RECONNECT => "longest reconnect backoff",
         name::EVERY => "period",
         _ => return None,
     })

@@ -8,13 +8,15 @@ use locksim_params::library::syntax::Unmodeled;
 use locksim_params::{Keyword, Params, Resolved, ranges, schema};
 use locksim_view::Resource;
 use locksim_view::text::library::{child_process_caveat, renewer_name, validation_error};
-use locksim_view::text::limits::{format_exact_nowrap, outage_condition, round_down, round_up};
+use locksim_view::text::limits::{
+    describe_outage_forms, format_exact_nowrap, outage_condition, round_down, round_up,
+};
 use locksim_view::text::{backend_name, capitalize, service_text};
 use serde::{Deserialize, Serialize};
 
 use super::changes::{describe_values, setting_name};
 use crate::adviser::{
-    Evaluation, Finding, FindingId, JobWait, Requirement, Severity, effective_settings,
+    Evaluation, Finding, FindingId, JobWait, Measurement, Requirement, Severity, effective_settings,
 };
 use crate::input::Input;
 use crate::query::{CheckQuery, Setting, changed_settings};
@@ -421,15 +423,10 @@ impl Context<'_> {
         if self.lock.releases_at_shutdown
             && let Some(release) = self.params.library_field(&schema::SHUTDOWN)
         {
-            let cause = if self.evaluation.query.unmodeled.contains(Unmodeled::OwnClient) {
-                format!(" That is with a request timeout. {SLOW_RELEASE}")
-            } else {
-                format!(
-                    " With {}, it first waits for its release request to time out.",
-                    release.name
-                )
-            };
-            explanation.push_str(&cause);
+            explanation.push_str(&format!(
+                " With {}, it first waits for its release request to fail.",
+                release.name
+            ));
         }
         wording("two leaders can be active at the same time", explanation)
     }
@@ -503,7 +500,11 @@ impl Context<'_> {
             .and_then(|measurement| measurement.outage_mode);
         let condition = mode.map(|mode| format!(" {}", outage_condition(mode))).unwrap_or_default();
         let fault = if requirement == Requirement::Outage { "outage" } else { "pause" };
+        let forms = self.evaluation.measurement(requirement).map(Measurement::outage_limits);
         let explanation = match self.limit(requirement) {
+            _ if let Some(forms) = forms.and_then(describe_outage_forms) => {
+                format!("In the worst case, your tolerance is {forms}.")
+            }
             LimitValue::Impossible if self.limit(Requirement::Pause) == LimitValue::Impossible => {
                 format!(
                     "Your settings tolerate no {fault} at all, because they fail even without one."

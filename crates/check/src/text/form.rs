@@ -1,8 +1,10 @@
 //! The checker's form: its fields, their text, and input parsing.
 
-use locksim_model::{ServiceKind, StorageCheckKind, WorkloadKind};
+use locksim_model::{OutageMode, ServiceKind, StorageCheckKind, WorkloadKind};
 use locksim_params::library::{LibraryId, LibrarySpec, NoteTopic, Unit};
-use locksim_params::{Key, Keyword, Params, Value, ValueKind, schema, typed_number};
+use locksim_params::{
+    CONNECTION_KEYS, Key, Keyword, Params, Value, ValueKind, schema, typed_number,
+};
 use locksim_view::Resource;
 use locksim_view::text::limits::format_exact_nowrap;
 use locksim_view::text::settings::choice_label;
@@ -10,8 +12,8 @@ use locksim_view::text::{backend_name, service_name};
 
 use crate::input::{Input, ValueSource};
 use crate::query::{
-    CheckQuery, PROTECTS_KEY, RequirementKey, STORE_KEY, Setting, Store, UNKNOWN, default_lock,
-    differs_from_default, is_configurable, relevant_settings,
+    CheckQuery, KeywordSet, PROTECTS_KEY, RequirementKey, STORE_KEY, Setting, Store, UNKNOWN,
+    default_lock, differs_from_default, is_configurable, relevant_settings,
 };
 
 /// The prefix that distinguishes services from libraries in the "Library" drop-down list. It is
@@ -35,6 +37,8 @@ pub enum FormField {
     Storage,
     /// A requirement.
     Requirement(RequirementKey),
+    /// The forms that the required outage can take.
+    OutageModes,
 }
 
 /// The form's fields after [`FormField::Lock`], grouped by section.
@@ -79,12 +83,7 @@ impl CheckForm {
             lock: lock_fields,
             advanced: advanced.into_iter().map(FormField::Setting).collect(),
             protection: protection_fields(query),
-            requirements: RequirementKey::ALL
-                .iter()
-                .copied()
-                .filter(|key| query.is_applicable(*key) || query.requirements.get(*key).is_some())
-                .map(FormField::Requirement)
-                .collect(),
+            requirements: requirement_fields(query),
         }
     }
 
@@ -99,6 +98,36 @@ impl CheckForm {
             field.key() == key || (*field == FormField::Lock && key == schema::SERVICE.name)
         })
     }
+}
+
+/// Returns the fields for the requirements. The forms of an outage are asked for once it is stated.
+fn requirement_fields(query: &CheckQuery) -> Vec<FormField> {
+    let mut fields = Vec::new();
+    for &key in RequirementKey::ALL {
+        let is_stated = query.requirements.get(key).is_some();
+        if is_stated || query.is_applicable(key) {
+            fields.push(FormField::Requirement(key));
+        }
+        if is_stated && key == RequirementKey::Outage {
+            fields.push(FormField::OutageModes);
+        }
+    }
+    fields
+}
+
+/// Returns the usual lists of outage modes, and the current one if it is another.
+fn outage_mode_options(current: &str) -> Vec<SelectOption> {
+    let mut options = vec![
+        select_option("", "refuse, hang or go silent"),
+        select_option("hang,refuse", "refuse or hang"),
+        select_option("refuse", "only refuse"),
+        select_option("hang", "only hang"),
+        select_option("hang,refuse,drop,forget", "also lose their locks"),
+    ];
+    if options.iter().all(|option| option.value != current) {
+        options.push(select_option(current, current));
+    }
+    options
 }
 
 /// Returns the fields for the protected resource and its storage check.
@@ -167,6 +196,18 @@ fn format_setting(setting: &Setting, lock: &Params) -> String {
 /// Formats a setting's value for use in a sentence. ISO 8601 durations and milliseconds are
 /// converted to a more readable form.
 pub fn format_setting_for_prose(setting: &Setting, lock: &Params) -> String {
+    if CONNECTION_KEYS.contains(&setting.key)
+        || (setting.key == &schema::INTERVAL && setting.field.is_none())
+    {
+        return match lock.explicit_value(setting.key) {
+            Value::Duration(duration) => format_exact_nowrap(duration),
+            Value::Keyword("half") => "half of the renewal deadline".into(),
+            Value::Keyword(word) if setting.key == &schema::RENEW_RETRY => {
+                format!("“{}”", choice_label(setting.key.name, word).to_lowercase())
+            }
+            other => setting.key.kind.print(other),
+        };
+    }
     match (setting.field.map(|field| field.unit), setting.value(lock).duration()) {
         (None | Some(Unit::Iso8601 | Unit::Millis), Some(duration)) => {
             format_exact_nowrap(duration)
@@ -186,6 +227,7 @@ impl FormField {
             FormField::Store => STORE_KEY,
             FormField::Storage => schema::STORAGE.name,
             FormField::Requirement(key) => key.keyword(),
+            FormField::OutageModes => schema::OUTAGE_MODE.name,
         }
     }
 
@@ -211,6 +253,7 @@ impl FormField {
             FormField::Requirement(RequirementKey::Pause) => "Longest pause",
             FormField::Requirement(RequirementKey::Skew) => "Scheduler skew",
             FormField::Requirement(RequirementKey::Outage) => "Longest outage",
+            FormField::OutageModes => "Servers may",
             FormField::Requirement(RequirementKey::FailoverTime) => "Max failover time",
             FormField::Requirement(RequirementKey::AcquireTime) => "A waiter must try for",
         }
@@ -225,6 +268,7 @@ impl FormField {
             | FormField::Resource
             | FormField::Store
             | FormField::Storage
+            | FormField::OutageModes
             | FormField::Requirement(_) => None,
         }
     }
@@ -296,6 +340,10 @@ impl FormField {
             FormField::Setting(Setting { field: Some(field), .. }) => field.print(lock),
             FormField::Setting(setting) => setting.key.kind.display_text(setting.value(lock)),
             FormField::Resource => query.requirements.protects.map_or("", Resource::keyword).into(),
+            FormField::OutageModes => {
+                let modes = query.requirements.outage_modes.iter().map(OutageMode::keyword);
+                modes.collect::<Vec<&str>>().join(",")
+            }
             FormField::Store => query.requirements.store.map_or("", Store::keyword).into(),
             FormField::Storage
                 if applicable_policies(query).any(|policy| policy == lock.storage) =>
@@ -328,6 +376,7 @@ impl FormField {
             | FormField::Workload
             | FormField::Resource
             | FormField::Store
+            | FormField::OutageModes
             | FormField::Storage => "",
         }
     }
@@ -388,6 +437,7 @@ impl FormField {
             FormField::Storage => applicable_policies(query)
                 .map(|policy| select_option(policy.keyword(), policy_label(policy)))
                 .collect(),
+            FormField::OutageModes => outage_mode_options(&self.value(query)),
             FormField::Requirement(_) => Vec::new(),
         }
     }
@@ -439,6 +489,10 @@ impl FormField {
             FormField::Setting(setting) => return with_key(setting.key),
             FormField::Resource => {
                 next.requirements = query.requirements.protecting(Resource::from_keyword(text))
+            }
+            FormField::OutageModes => {
+                let modes = text.split(',').filter_map(OutageMode::from_keyword);
+                next.requirements.outage_modes = KeywordSet::EMPTY.with(modes);
             }
             FormField::Store => next.requirements.store = Store::from_keyword(text),
             FormField::Requirement(key) if text.trim().is_empty() => {

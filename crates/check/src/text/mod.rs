@@ -31,7 +31,7 @@ use locksim_view::text::limits::{ASSUMPTIONS, caveats};
 pub use omissions::OmissionList;
 pub use recommendations::ConstantUsage;
 use serde::{Deserialize, Serialize};
-pub use status::{ConfirmationText, status_label};
+pub use status::{ConfirmationText, describe_profiles, status_label};
 pub use table::{Cell, Row};
 
 use crate::adviser::{
@@ -290,7 +290,7 @@ fn assumptions(evaluation: &Evaluation) -> Vec<String> {
     if let Some(library) = lock.library() {
         assumptions.push(library.behavior.into());
         assumptions.push(format!(
-            "These options are not modeled, and are assumed to have their defaults or the values in our example: {}.",
+            "These options are not modeled, and are assumed to have their defaults: {}.",
             library.unmodeled_options().join(", ")
         ));
     }

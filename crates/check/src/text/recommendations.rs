@@ -2,6 +2,7 @@
 
 use locksim_analysis::assumption::{Assumption, Condition, can_renewal_end_hold};
 use locksim_model::limits::LimitValue;
+use locksim_model::protocol::RequestTimeout;
 use locksim_model::{Duration, JobTrigger, OutageMode};
 use locksim_params::library::{NoteTopic, SymptomId, Unit};
 use locksim_params::schema::{self, name};
@@ -177,15 +178,15 @@ fn notes_on_change(key: &'static Key, lock: &Params) -> Vec<String> {
         name::LEASE
             if lock.shutdown == ShutdownMode::Release
                 && lock.profile().is_timed_by_waiters()
-                && !lock.manager =>
+                && lock.effective_connection().request_timeout == Some(RequestTimeout::NONE) =>
         {
             Some(
                 "Older versions of client-go wait for the release without limit, unless the lock’s client has a Timeout.",
             )
         }
-        name::RENEW_THRESHOLD => {
-            Some("Pass it to this using() call. On the client, it would apply to all locks.")
-        }
+        name::RENEW_THRESHOLD => Some(
+            "Pass the threshold to this using() call. On the client, it would apply to all locks.",
+        ),
         name::MAX_WAIT if lock.workload.is_scheduled() => {
             Some("Make a single attempt to acquire it, with a call that does not wait.")
         }
@@ -216,6 +217,8 @@ fn notes_on_change(key: &'static Key, lock: &Params) -> Vec<String> {
     if let Some(note) = general {
         notes.push(note.to_string());
     }
+    let tuning = lock.library().map_or(&[][..], |library| library.syntax().tuning);
+    notes.extend(tuning.iter().filter(|(own, _)| *own == key).map(|(_, note)| note.to_string()));
     let turns_renewal_off = key == &schema::RENEW && lock.renewal() == RenewalChoice::Off;
     if !turns_renewal_off {
         notes.extend(lock.notes_on(NoteTopic::Change(key)).map(String::from));
@@ -256,6 +259,19 @@ pub fn describe_conflict(conflict: &Conflict, current: &Evaluation) -> String {
     if best.outage_mode == Some(OutageMode::Refuse) && !lock.setup().profile().has_lease() {
         return format!(
             "No durations allow for {goal}, because the lock ends when its connection is reset. If your code copes with that, remove the requirement."
+        );
+    }
+
+    if best.outage_mode == Some(OutageMode::LoseState) {
+        return format!(
+            "No durations allow for {goal}, because a server that loses the lock does so however brief the outage is."
+        );
+    }
+    if best.outage_mode == Some(OutageMode::Drop)
+        && best.limit.duration.finite().is_some_and(Duration::is_zero)
+    {
+        return format!(
+            "No durations allow for {goal}, because the client does not recover from a silent connection in time. If yours cannot go silent, state outage-mode=refuse,hang."
         );
     }
 

@@ -1,5 +1,7 @@
 //! The words for a lock's status, and for the guesses that keep it from passing.
 
+use locksim_params::library::ConnectionProfile;
+use locksim_params::{CONNECTION_KEYS, Key, Params};
 use locksim_view::text::join_with_and;
 
 use super::changes::setting_name;
@@ -47,6 +49,28 @@ impl ConfirmationText {
             "Another file or a flag may change {}. Look {pronoun} up, and correct or confirm {pronoun}.",
             join_with_and(&values)
         );
+        let request = [vec![request], describe_profiles(guesses, &query.lock)].concat().join(" ");
         Some(ConfirmationText { request, button })
     }
+}
+
+/// Returns a sentence for each other default that one of the `guesses` can have.
+pub fn describe_profiles(guesses: KeySet, lock: &Params) -> Vec<String> {
+    let profiles = lock.library().map_or(&[][..], |library| library.connection.profiles);
+    let describe = |profile: &ConnectionProfile| {
+        let pair = |key: &Key| {
+            if !CONNECTION_KEYS.contains(&key) {
+                return None;
+            }
+            let value =
+                profile.defaults.get(key).filter(|value| *value != lock.explicit_value(key))?;
+            Some([key.name, "=", &key.kind.print(value)].concat())
+        };
+        let pairs: Vec<String> = guesses.keys().filter_map(pair).collect();
+        if pairs.is_empty() {
+            return None;
+        }
+        Some(format!("For {}, state {}.", profile.name, pairs.join(" ")))
+    };
+    profiles.iter().filter_map(describe).collect()
 }

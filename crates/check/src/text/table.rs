@@ -6,7 +6,9 @@ use locksim_model::{Duration, StorageCheckKind};
 use locksim_params::library::NoteTopic;
 use locksim_params::{Resolved, ranges};
 use locksim_view::Resource;
-use locksim_view::text::limits::{format_exact_nowrap, outage_condition, round_down, round_up};
+use locksim_view::text::limits::{
+    describe_outage_forms, format_exact_nowrap, outage_condition, round_down, round_up,
+};
 use serde::{Deserialize, Serialize};
 
 use crate::adviser::{
@@ -149,14 +151,19 @@ fn note(assessment: &Assessment, requirement: Requirement, current: &Measurement
     // A note about a limit would be noise to someone who has not asked for that limit.
     let is_required = current.required.is_some();
 
+    let forms = describe_outage_forms(current.outage_limits())
+        .map(|forms| format!("By form of outage, it is {forms}."));
+
     let notes: Vec<&str> = match requirement {
         Requirement::Outage => {
-            let mut notes = Vec::new();
+            let mut notes = Vec::from_iter(forms.as_deref());
             if columns(assessment).any(is_outage_unlimited_by_short_work) {
                 notes.push("“Unlimited” means that the work ends before the lease can expire. Nobody can acquire the lock during the outage.");
             }
             if is_required {
-                notes.extend(lock.notes_on(NoteTopic::Outage));
+                for note in lock.notes_on(NoteTopic::Outage) {
+                    notes.push(note);
+                }
             }
             notes
         }

@@ -6,7 +6,7 @@ use locksim_params::library::LibraryId;
 use locksim_params::ranges;
 use locksim_params::schema::{self, name};
 use locksim_view::text::capitalize;
-use locksim_view::text::limits::{format_exact_nowrap, round_up};
+use locksim_view::text::limits::{format_exact_nowrap, outage_condition, round_down, round_up};
 
 use super::findings::{FindingText, after_crash};
 use super::table::rounded_limit;
@@ -43,6 +43,7 @@ pub fn describe_tradeoffs(current: &Evaluation, proposed: &Evaluation) -> Vec<St
         .into_iter()
         .chain(per_setting)
         .chain(lost)
+        .chain(lost_outage_form(current, proposed))
         .chain(drift(current, proposed))
         .chain(more_renewals(current, proposed))
         .chain(shorter_attempts(current, proposed))
@@ -111,8 +112,8 @@ fn gained_tolerance(
         _ => String::new(),
     };
     let from = match before {
-        Some(before) => format!(" instead of {}", format_exact_nowrap(before)),
-        None => String::new(),
+        Some(before) if !before.is_zero() => format!(" instead of {}", format_exact_nowrap(before)),
+        Some(_) | None => String::new(),
     };
     Some(format!("{fault} of up to {}{margin}{from}", format_exact_nowrap(after)))
 }
@@ -218,6 +219,29 @@ fn lost_tolerance(
     Some(format!("{subject} of {limit} can now cost you the lock (before, {previous})."))
 }
 
+/// Names the form of outage whose tolerance falls the lowest, unless the overall tolerance falls too.
+fn lost_outage_form(current: &Evaluation, proposed: &Evaluation) -> Option<String> {
+    if lost_tolerance(Requirement::Outage, current, proposed).is_some() {
+        return None;
+    }
+    let before = current.measurement(Requirement::Outage)?;
+    let after = proposed.measurement(Requirement::Outage)?;
+    let fallen = before.outage_limits().filter_map(|(mode, former)| {
+        let (_, remaining) = after.outage_limits().find(|(other, _)| *other == mode)?;
+        let former = round_down(former.finite()?);
+        let remaining = round_down(remaining.finite()?);
+        if remaining < former { Some((remaining, former, mode)) } else { None }
+    });
+
+    let (remaining, former, mode) = fallen.min_by_key(|(remaining, ..)| *remaining)?;
+    Some(format!(
+        "An outage of more than {} can now cost you the lock {} (before, the limit was {}).",
+        format_exact_nowrap(remaining),
+        outage_condition(mode),
+        format_exact_nowrap(former)
+    ))
+}
+
 fn drift(current: &Evaluation, proposed: &Evaluation) -> Option<String> {
     let before = drift_tolerance(&current.query.run())?;
     let after = drift_tolerance(&proposed.query.run())?;
@@ -282,6 +306,10 @@ fn setting_cost(setting: Setting, current: &Evaluation, proposed: &Evaluation) -
         name::HOLD => "The job can start again sooner, so it may run more often than it does now.".into(),
         name::TRIES | name::MAX_WAIT => "A waiter takes longer to report a stuck lock.".into(),
         name::WATCH_RETRY => "A holder that cannot reach Consul keeps working for that long, even if its session has ended.".into(),
+        name::REQUEST_TIMEOUT => "A request that is merely slow can now time out.".into(),
+        name::SILENCE_TIMEOUT => "A connection to a server that is merely slow can now be closed.".into(),
+        name::RECONNECT => "Clients try to connect more often while the service is down.".into(),
+        name::REQUEST_RETRIES => "Your code now sees errors that the client used to retry.".into(),
         name::LOCK_DELAY => "The next client can start while the previous holder is merely paused.".into(),
         _ => return None,
     })

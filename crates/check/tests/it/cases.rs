@@ -91,15 +91,15 @@ fn long_pause_requires_raising_zookeeper_session_cap() {
 #[test]
 fn proposed_client_go_settings_survive_any_90_second_outage() {
     let input = "library=client-go&outage=60&protects=work";
-    // A request that hangs uses up half of the renewal deadline.
-    assert_eq!(changes(input), "lease=270&deadline=180");
+    // An attempt to replace a silent connection can take 30 s of the renewal deadline.
+    assert_eq!(changes(input), "lease=180&deadline=120");
     assert_report_contains(
         input,
         &["Every rollout causes the same delay unless you set ReleaseOnCancel"],
     );
-    assert!((seconds(270)..seconds(280)).contains(&achieved(input, Requirement::FailoverTime)));
+    assert!((seconds(180)..seconds(190)).contains(&achieved(input, Requirement::FailoverTime)));
     let lock = *proposed(input).params();
-    for (seed, mode) in (0..1_000).zip(["outage", "refuse"].into_iter().cycle()) {
+    for (seed, mode) in (0..1_000).zip(["outage", "refuse", "drop"].into_iter().cycle()) {
         let Params { scenario, faults, .. } = Query::parse(&format!(
             "scenario=custom&faults={mode}:service:{}ms:90",
             1_000 + seed * 7
@@ -114,7 +114,9 @@ fn proposed_client_go_settings_survive_any_90_second_outage() {
 
 #[test]
 fn conflict_has_no_fix_but_the_best_achievable_failover_time() {
-    let assessment = assessment("library=client-go&outage=60&wait=60&protects=work");
+    let assessment = assessment(
+        "library=client-go&request-timeout=half&silence-timeout=0&outage=60&wait=60&protects=work",
+    );
     let conflict = assessment.conflict.expect("requirements should conflict");
     assert_eq!((conflict.requirement, assessment.proposed), (Requirement::FailoverTime, None));
     assert!(
@@ -513,8 +515,10 @@ fn runs_lost_by_a_crash_are_those_that_a_run_misses() {
 
 #[test]
 fn evidence_has_a_previous_leader_only_if_the_first_leader_tolerates_the_outage() {
-    for (outage, has_takeover) in [("5.5", true), ("8", false)] {
-        let query = format!("library=etcd&workload=leader&lease=10&latency=300&outage={outage}");
+    for (outage, has_takeover) in [("6", true), ("8", false)] {
+        let query = format!(
+            "library=etcd&workload=leader&lease=10&latency=300&outage={outage}&outage-mode=hang"
+        );
         let findings = assessment(&query).current.findings;
         let finding = findings.iter().find(|it| it.id == FindingId::OutageNotTolerated);
         let run = finding.and_then(|it| it.evidence.as_ref()).expect(&query).setup();

@@ -304,7 +304,7 @@ fn shorter_keepalive_is_said_to_let_work_outlast_the_lock() {
 fn report_states_what_it_assumes_about_the_application() {
     assert_report_contains(
         "library=redis-py&lease=30&renew=on&work=10m&pause=10",
-        &["your code resets the lease every 10 s", "your code stops working"],
+        &["If the unconfirmed values are right", "your code stops working"],
     );
     assert_report_contains(
         "library=shedlock&every=48h&lease=2h&work=20m",

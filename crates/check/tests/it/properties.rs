@@ -11,15 +11,16 @@ use locksim_check::text::form::{FormField, format_setting_for_prose};
 use locksim_model::OutcomeClass;
 use locksim_model::limits::{
     Limit, LimitValue, Limits, acquire_timeout, failover_time, min_hold_ends_before_next_run,
-    skew_tolerance, steps_down_in_time,
+    outage_tolerance, skew_tolerance, steps_down_in_time,
 };
+use locksim_model::protocol::RequestTimeout;
 use locksim_model::search::{Bounds, FaultKinds, SearchAnswer};
 use locksim_model::{
     ClientId, Duration, Event, EventKind, Fault, FaultKind, OutageMode, Outcome, Property,
     ServiceKind, Start, StorageCheckKind, Time, Trace, WorkloadKind,
 };
 use locksim_params::library::LibrarySpec;
-use locksim_params::{KEYS, Params, PoolMode, parse_duration, ranges, schema};
+use locksim_params::{CONNECTION_KEYS, KEYS, Params, PoolMode, parse_duration, ranges, schema};
 use locksim_test_support::{
     B, logarithmic, millis, no_lock_is_lost, run, run_query, sample, seconds, seeded, start_search,
     sweep,
@@ -235,7 +236,7 @@ fn pause_delays_a_timer_even_if_its_own_limit_is_unknown() {
 }
 
 #[test]
-fn fix_changes_only_durations_and_counts_and_leaves_no_error() {
+fn fix_changes_only_durations_counts_and_the_connection_and_leaves_no_error() {
     assert_all(
         ASSESSMENTS.iter().filter_map(|result| Some((result, result.proposed.as_ref()?))),
         |assessment, fixed| {
@@ -243,7 +244,9 @@ fn fix_changes_only_durations_and_counts_and_leaves_no_error() {
             let mut changed = KEYS.iter().filter(|key| before.get(key) != after.get(key));
             !fixed.has_errors()
                 && changed.all(|key| {
-                    (after.get(key).duration().is_some() || after.get(key).number().is_some())
+                    (after.get(key).duration().is_some()
+                        || after.get(key).number().is_some()
+                        || CONNECTION_KEYS.contains(key))
                         && assessment.changes().iter().any(|setting| setting.key == *key)
                 })
         },
@@ -340,11 +343,9 @@ fn tolerance_falls_only_to_fix_an_error_and_is_then_named() {
     assert_all(proposals(), |assessment, proposed| {
         let [before, after] = [assessment.current.query, proposed]
             .map(|query| Limits::of(effective_settings(&query.run()).setup()));
-        let outage = |it: &Limits| {
-            it.outage(OutageMode::Hang).duration.min(it.outage(OutageMode::Refuse).duration)
-        };
-        let has_fallen =
-            after.pause.duration < before.pause.duration || outage(&after) < outage(&before);
+        let outage = |query| outage_limits(query).map(|limit| limit.duration).into_iter().min();
+        let has_fallen = after.pause.duration < before.pause.duration
+            || outage(&proposed) < outage(&assessment.current.query);
         // These are fixed by giving up the lock sooner, or by holding it for less time.
         let forcing = [
             FindingId::FailoverTooSlow,
@@ -390,12 +391,19 @@ fn removing_requirement_never_adds_error() {
     });
 }
 
+/// Returns the tolerance of a real client for each form of outage that is required by default.
+fn outage_limits(query: &CheckQuery) -> [Limit; 3] {
+    let run = effective_settings(&query.run()).with_real_connection();
+    [OutageMode::Hang, OutageMode::Refuse, OutageMode::Drop]
+        .map(|mode| outage_tolerance(run.setup(), mode))
+}
+
 #[test]
 fn check_and_limits_give_same_numbers() {
     assert_all(ASSESSMENTS.iter().map(|it| (it, &it.current)), |_, current| {
         let limits = Limits::of(effective_settings(&current.query.run()).setup());
-        // A form that is known to miss the requirement decides it, even if the other is unknown.
-        let forms = [OutageMode::Hang, OutageMode::Refuse].map(|mode| limits.outage(mode));
+        // A form that is known to miss the requirement decides it, even if another is unknown.
+        let forms = outage_limits(&current.query);
         let required = current.query.required_value(RequirementKey::Outage).unwrap_or_default();
         let misses =
             |it: &&Limit| it.duration != LimitValue::Unknown && !it.duration.covers(required);
@@ -464,6 +472,11 @@ fn settings_grid(query: &CheckQuery) -> Vec<Params> {
             .map(|hold| Params { hold, ..it })
             .into()
     });
+    if query.requirements.outage.is_some() {
+        let tuned: Vec<Params> =
+            grid.iter().map(|it| Params { connection: it.tuned_connection(), ..*it }).collect();
+        grid.extend(tuned);
+    }
     let is_representable = |it: &Params| {
         it.library_field(&schema::LEASE)
             .is_none_or(|field| it.lease.round_up(field.unit.resolution()) == it.lease)
@@ -482,12 +495,12 @@ fn meets_requirements(lock: Params, query: &CheckQuery) -> bool {
     if run.params().rule_violation().is_some() || !is_in_time(failover_time(setup).duration) {
         return false;
     }
-    // Outside a manager, a leader's release may have no timeout, and takes a second deadline.
+    // Without a request timeout, a leader's release takes a second deadline.
     let release = setup.renewal_deadline().filter(|_| {
         lock.workload.is_leader()
             && setup.profile().is_timed_by_waiters()
             && setup.releases_at_shutdown
-            && !lock.manager
+            && lock.effective_connection().request_timeout == Some(RequestTimeout::NONE)
     });
     if release.is_some_and(|deadline| deadline * 2 + setup.renewal_interval() >= lock.lease) {
         return false;
@@ -499,9 +512,10 @@ fn meets_requirements(lock: Params, query: &CheckQuery) -> bool {
         .is_none_or(|time| acquire_timeout(setup).duration.covers(time))
         && limits.tolerates_pause(pause.unwrap_or_default())
         && required(RequirementKey::Outage).is_none_or(|it| {
-            [OutageMode::Hang, OutageMode::Refuse]
+            let real = run.with_real_connection();
+            [OutageMode::Hang, OutageMode::Refuse, OutageMode::Drop]
                 .iter()
-                .all(|mode| limits.outage(*mode).duration.covers(it))
+                .all(|mode| outage_tolerance(real.setup(), *mode).duration.covers(it))
         })
         && late.is_none_or(|it| {
             skew_tolerance(setup).duration.covers(it) && min_hold_ends_before_next_run(setup)
@@ -682,7 +696,10 @@ fn search_finds_no_violation_within_reported_tolerances() {
         };
         [
             (Requirement::Pause, &[FaultKind::Pause][..]),
-            (Requirement::Outage, &[FaultKind::Outage, FaultKind::RefusingOutage]),
+            (
+                Requirement::Outage,
+                &[FaultKind::Outage, FaultKind::RefusingOutage, FaultKind::DroppingOutage],
+            ),
         ]
         .into_iter()
         .all(|(requirement, kinds)| {
@@ -695,9 +712,10 @@ fn search_finds_no_violation_within_reported_tolerances() {
                 max_faults: 1,
                 kinds: FaultKinds::of(kinds),
             };
-            let found = start_search(&with_stated_skew(lock, &proposed).resolve(), bounds)
-                .with_budget(200_000)
-                .finish();
+            let run = with_stated_skew(lock, &proposed).resolve();
+            let run =
+                if requirement == Requirement::Outage { run.with_real_connection() } else { run };
+            let found = start_search(&run, bounds).with_budget(200_000).finish();
             searched.set(searched.get() + usize::from(found.answer() != SearchAnswer::Incomplete));
             // A pause delays a job's timer, and an outage the attempt of a client that retries, so
             // both add to the skew.

@@ -79,6 +79,10 @@ fn is_worse(cost: &str, before: &Evaluation, after: &Evaluation) -> bool {
     let runs = [before, after].map(|lock| effective_settings(&lock.query.run()));
     let ([old, new], [was, is]) =
         (runs.map(|run| *run.params()), limits(Requirement::FailoverTime));
+    let [old_forms, new_forms] = [before, after].map(|lock| {
+        lock.measurement(Requirement::Outage).into_iter().flat_map(|it| it.outage_limits())
+    });
+    let falls_in_one_form = old_forms.zip(new_forms).any(|(old, new)| new.1 < old.1);
     let measures = [
         ("stays held for longer", old.lease < new.lease || was < is),
         ("now misses", before.runs_lost_by_crash() < after.runs_lost_by_crash()),
@@ -87,6 +91,24 @@ fn is_worse(cost: &str, before: &Evaluation, after: &Evaluation) -> bool {
         ("Work of", falls(Requirement::Work)),
         ("A pause of", falls(Requirement::Pause)),
         ("An outage of", falls(Requirement::Outage)),
+        ("can now cost you the lock if", falls_in_one_form),
+        (
+            "now time out",
+            old.effective_connection().request_timeout
+                != new.effective_connection().request_timeout,
+        ),
+        (
+            "now be closed",
+            new.effective_connection().silence_timeout < old.effective_connection().silence_timeout,
+        ),
+        (
+            "connect more often",
+            new.effective_connection().reconnect < old.effective_connection().reconnect,
+        ),
+        (
+            "now sees errors",
+            new.effective_connection().request_retries < old.effective_connection().request_retries,
+        ),
         ("clock drift", drift_tolerance(&runs[1]) < drift_tolerance(&runs[0])),
         ("renews its lease", !runs.map(|run| run.setup().renewal_interval()).is_sorted()),
         ("now expires before", new.lease < old.lease),

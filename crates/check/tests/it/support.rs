@@ -1,7 +1,7 @@
 //! Helpers and random inputs for the checker's tests.
 
 use locksim_check::adviser::{Assessment, FindingId, WarningPolicy, assess};
-use locksim_check::query::{CheckQuery, Requirements, Setting, default_lock, keys_in};
+use locksim_check::query::{CheckQuery, KeywordSet, Requirements, Setting, default_lock, keys_in};
 use locksim_check::scan::{ScanOptions, ScanResult, SourceFile, Sources};
 use locksim_check::text::Report;
 use locksim_model::{Duration, ServiceKind, StorageCheckKind, WorkloadKind};
@@ -195,6 +195,7 @@ pub fn checks() -> impl Iterator<Item = CheckQuery> {
                 ..defaults
             };
             let requirements = Requirements {
+                outage_modes: KeywordSet::EMPTY,
                 protects,
                 store: None,
                 work: Some(work),

@@ -16,7 +16,7 @@ use locksim_check::text::form::{
     FormField, describe_source, format_setting_for_prose, lock_name, main_requirement,
 };
 use locksim_check::text::{
-    Cell, CodeSnippet, Conditions, FindingText, OmissionList, Report, Unchecked,
+    Cell, CodeSnippet, Conditions, FindingText, OmissionList, Report, Unchecked, describe_profiles,
 };
 use locksim_params::library::Renewer;
 use locksim_params::{KEYS, schema};
@@ -88,7 +88,15 @@ fn confirmation(locks: &[CheckedLock]) -> Option<String> {
         "not confirmed: Your requirements are met only with values that another file or a flag may \
         change. Look them up, correct them if necessary, and {how}"
     );
-    list(&title, &lines)
+    let mut text = list(&title, &lines)?;
+
+    let profiles = locks
+        .iter()
+        .flat_map(|lock| describe_profiles(lock.report.unconfirmed, &lock.input.query.lock));
+    for sentence in profiles.collect::<BTreeSet<String>>() {
+        text += &format!("\n{sentence}");
+    }
+    Some(text)
 }
 
 /// Returns what starts a line comment above `lock` in `file`, or `None` for JSON.
@@ -399,19 +407,25 @@ fn format_settings(lock: &CheckedLock) -> String {
     list("Settings", &lines).unwrap_or_default()
 }
 
+/// The least width of a column with limits, in characters.
+const MIN_CELL_WIDTH: usize = 35;
+
 fn format_table(report: &Report) -> String {
+    let cells = report.rows.iter().flat_map(|row| &row.cells);
+    let width =
+        cells.map(|cell| format_cell(cell).chars().count() + 1).fold(MIN_CELL_WIDTH, usize::max);
     let mut lines = Vec::new();
     if !report.rows.is_empty() {
         let mut titles = vec!["now".to_string()];
         if report.fix.is_some() {
             titles.push("after the fix".to_string());
         }
-        lines.push(format_row("", "required", &titles));
+        lines.push(format_row("", "required", &titles, width));
     }
 
     for row in &report.rows {
         let cells: Vec<String> = row.cells.iter().map(format_cell).collect();
-        lines.push(format_row(&row.name, &row.required, &cells));
+        lines.push(format_row(&row.name, &row.required, &cells, width));
         if !row.note.is_empty() {
             lines.push(format!("  {}", row.note));
         }
@@ -422,8 +436,8 @@ fn format_table(report: &Report) -> String {
 }
 
 /// Returns one line of the table, with each column padded to its width.
-fn format_row(name: &str, required: &str, cells: &[String]) -> String {
-    let cells: String = cells.iter().map(|cell| format!("{cell:<35} ")).collect();
+fn format_row(name: &str, required: &str, cells: &[String], width: usize) -> String {
+    let cells: String = cells.iter().map(|cell| format!("{cell:<width$} ")).collect();
     format!("{name:<26}{required:<22}{cells}").trim_end().to_string()
 }
 

@@ -242,7 +242,10 @@ fn awkward_entries_of_a_directory_do_not_hide_the_other_results() {
 
 #[test]
 fn redisson_leader_is_sized_with_a_timer_of_its_own() {
-    let output = locksim("check", &["library=redisson", "workload=leader", "outage=20", "wait=60"]);
+    let output = locksim(
+        "check",
+        &["library=redisson", "workload=leader", "outage=20", "outage-mode=refuse,hang", "wait=60"],
+    );
     let report = String::from_utf8_lossy(&output.stdout);
     assert!(report.contains("Set lockWatchdogTimeout to 59.9 s"), "{report}");
 }

@@ -79,7 +79,7 @@ fn each_limit_has_duration_and_example_run_or_says_why_not() {
         assert_eq!(json("run", &[witness])["outcome"]["headline"], "safe");
     }
     assert_eq!(
-        json("limits", &["workload=leader&lease=30&deadline=10"])["outage"]["us"],
+        json("limits", &["service=chubby&workload=leader&lease=30&deadline=10"])["outage"]["us"],
         9_500_000
     );
     let slow = json("limits", &["service=redis&work=48h&latency=5000"]);
@@ -89,9 +89,17 @@ fn each_limit_has_duration_and_example_run_or_says_why_not() {
 }
 
 #[test]
+fn outage_limits_without_a_library_are_those_of_the_usual_client() {
+    let outage = &json("limits", &["workload=leader&lease=60"])["outage"];
+    assert_eq!((&outage["form"], &outage["us"]), (&"drop".into(), &0.into()));
+    let witness = outage["forms"]["refuse"]["witness"].as_str().expect("a query string");
+    assert!(witness.contains("reconnect=") || witness.contains("silence-timeout="), "{witness}");
+}
+
+#[test]
 fn limits_as_json_state_their_conditions() {
-    let limits = json("limits", &["workload=leader"]);
-    assert!(limits["outage"]["conditions"][0].to_string().contains("reconnect backoff"));
+    let limits = json("limits", &["service=consul&workload=leader"]);
+    assert!(limits["pause"]["conditions"][0].to_string().contains("Consul agent stays up"));
     assert_eq!(limits["takeover"]["conditions"], Value::Array(Vec::new()));
 }
 

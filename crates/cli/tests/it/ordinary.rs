@@ -46,7 +46,7 @@ fn shedlock_jobs_pass_beside_a_large_lock_file_of_npm() {
 }
 
 #[test]
-fn redisson_watchdog_outlasts_any_work_but_needs_confirmation_for_an_outage() {
+fn redisson_watchdog_outlasts_any_work_but_needs_a_fix_for_an_outage() {
     let handler = r#"import org.redisson.api.RLock;
 class Orders {
   @PostMapping("/orders/{id}")
@@ -60,8 +60,20 @@ class Orders {
     assert_eq!(check(&files, &["work=10m"]).0, Some(0));
 
     let (code, report) = check(&files, &["work=10m", "outage=5s"]);
+    assert_eq!(code, Some(1));
+    assert!(report.contains("none if connections go silent"), "{report}");
+    assert!(
+        report.contains("lockWatchdogTimeout to 60 s")
+            && report.contains("setPingConnectionInterval(1000)"),
+        "{report}"
+    );
+
+    let fixed = ["work=10m", "outage=5s", "lease=60", "silence-timeout=2"];
+    let (code, report) = check(&files, &fixed);
     assert_eq!(code, Some(2));
-    assert!(report.contains("not confirmed"), "{report}");
+    assert!(report.contains("not confirmed") && report.contains("renew-retry=next"), "{report}");
+    let confirmed = [&fixed[..], &["request-timeout=3", "renew-retry=next"]].concat();
+    assert_eq!(check(&files, &confirmed).0, Some(0));
 }
 
 #[test]

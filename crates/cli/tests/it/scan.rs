@@ -31,6 +31,9 @@ fn bare_lock(library: LibraryId) -> &'static str {
         LibraryId::NodeRedlock => {
             "import { redlock } from './a';\nredlock.using(['a'], 5000, run);"
         }
+        LibraryId::Etcd => "s, _ := concurrency.NewSession(c)\nconcurrency.NewMutex(s, name)",
+        LibraryId::RedisPy => "r.lock('a', timeout=30)",
+        LibraryId::Redsync => "rs.NewMutex(name, redsync.WithExpiry(30*time.Second))",
         LibraryId::Redisson => "RLock lock = redisson.getLock(name); lock.lock();",
         LibraryId::ShedLock => "@SchedulerLock(lockAtMostFor = \"60s\") void run() {}",
         other => panic!("{other:?} can assume a setting, so it needs a lock here"),

@@ -51,7 +51,11 @@ fn links_to_reports_keep_every_value() {
     for stored in query_strings("reports.txt") {
         let (query, notices) = CheckQuery::parse(&stored);
         assert_eq!(notices, [], "{stored}");
-        assert_keeps_values(&stored, &query.print());
+        // These words of format 1 have become a setting that is unknown.
+        let migrated = stored
+            .replace("unmodeled=own-client", "request-timeout=unknown")
+            .replace("unmodeled=timeouts,", "request-timeout=unknown&unmodeled=");
+        assert_keeps_values(&migrated, &query.print());
     }
 }
 

@@ -269,7 +269,8 @@ fn can_inject(run: &Resolved, kind: FaultKind, target: Target) -> bool {
         | FaultKind::Partition
         | FaultKind::Restart
         | FaultKind::Outage
-        | FaultKind::RefusingOutage => true,
+        | FaultKind::RefusingOutage
+        | FaultKind::DroppingOutage => true,
         FaultKind::StateLossOutage => !run.setup().profile().persists_locks(),
         FaultKind::Delay | FaultKind::MessageLoss => {
             matches!(target, Target::Message(_, Route::ToService(_) | Route::FromService(_)))

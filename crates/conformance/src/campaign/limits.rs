@@ -64,7 +64,7 @@ fn compare(setup: &Setup, observation: &Observation) -> Option<String> {
 
     match fault.kind {
         FaultKind::Pause => check_tolerance("pause", pause_tolerance(setup)),
-        FaultKind::Outage | FaultKind::RefusingOutage => {
+        FaultKind::Outage | FaultKind::RefusingOutage | FaultKind::DroppingOutage => {
             check_tolerance("outage", outage_tolerance(setup, OutageMode::from_kind(fault.kind)?))
         }
         FaultKind::Crash | FaultKind::Shutdown => {

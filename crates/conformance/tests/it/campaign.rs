@@ -226,32 +226,32 @@ fn model_allows_the_real_outcomes_that_it_once_ruled_out() {
     };
     for (query, duration_ms, real) in [
         (
-            "library=shedlock&lease=3&work=3.01&every=2.47&hold=3&faults=partition:A-service:2.461:0.32,pause:A:5.79:2.02&starts=2.46,3.06",
+            "library=shedlock&lease=3&work=3.01&every=2.47&hold=3&faults=partition:A-service:2.461:0.32,pause:A:5.79:2.02&starts=2.46,3.06&request-timeout=1",
             12_000,
             real(280, true, 380),
         ),
         (
-            "library=node-redlock&renew=on&work=5.36&renew-threshold=2.5&faults=revoke:B:work~2.85&starts=2.48,0.38&retry=300&tries=18",
+            "library=node-redlock&renew=on&work=5.36&renew-threshold=2.5&faults=revoke:B:work~2.85&starts=2.48,0.38&retry=300&tries=18&request-timeout=0.5&silence-timeout=0.5&reconnect=0.1",
             12_000,
             real(2_290, true, 20),
         ),
         (
-            "library=redis-py&workload=cron&lease=3&work=3.19&every=4.05&faults=stop:A:0.651&starts=0.65,2.49",
+            "library=redis-py&workload=cron&lease=3&work=3.19&every=4.05&faults=stop:A:0.651&starts=0.65,2.49&request-timeout=0.5&request-retries=0&renew-retry=prompt",
             12_000,
             real(0, false, 4_100),
         ),
         (
-            "library=redsync&lease=7&work=4.19&faults=stop:A:write,hang:A:2.19:8.67&starts=0.92,2.75&nodes=5&tries=76",
+            "library=redsync&lease=7&work=4.19&faults=stop:A:write,hang:A:2.19:8.67&starts=0.92,2.75&nodes=5&tries=76&request-timeout=0.5&request-retries=0&renew-retry=prompt",
             17_000,
             real(1_283, true, 5_742),
         ),
         (
-            "library=redis-py&lease=4&work=4.32&faults=leak:A:5.24&starts=3,2.17&retry=300",
+            "library=redis-py&lease=4&work=4.32&faults=leak:A:5.24&starts=3,2.17&retry=300&request-timeout=0.5&request-retries=0&renew-retry=prompt",
             14_000,
             real(329, true, 14),
         ),
         (
-            "library=client-go&lease=5&interval=0.5&deadline=3&shutdown=release&faults=pause:A:write:7.68&starts=0.69,2.46",
+            "library=client-go&lease=5&interval=0.5&deadline=3&shutdown=release&faults=pause:A:write:7.68&starts=0.69,2.46&request-timeout=half&silence-timeout=0",
             12_000,
             real(3_015, true, 6_588),
         ),

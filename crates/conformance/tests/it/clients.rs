@@ -11,7 +11,7 @@ use locksim_conformance::plan;
 use locksim_conformance::sources::ClientSources;
 use locksim_model::limits::{Limit, Limits};
 use locksim_model::{Duration, FaultKind, OutageMode, Setup, Start, Time, WorkloadKind};
-use locksim_params::library::LibrarySpec;
+use locksim_params::library::{LibraryId, LibrarySpec};
 use locksim_test_support::{A, at_millis, millis, resolve_query, seconds};
 
 fn cases() -> Vec<Case> {
@@ -79,6 +79,29 @@ fn real_clients_fail_with_original_settings_and_pass_with_recommended_code() {
                 "{}: {real:?}",
                 case.query
             );
+        }
+    }
+}
+
+#[test]
+fn real_clients_survive_every_form_of_the_required_outage_only_after_the_fix() {
+    use LibraryId::{ClientGo, Etcd, NodeRedlock, Redisson};
+    let record = cases();
+    let kept_lock = |planned: &Case| -> Vec<bool> {
+        let case = record.iter().find(|case| case.has_same_inputs(planned)).expect(RERUN_HINT);
+        assert!(case.resolved().params().snippet().is_some(), "{}", case.query);
+        case.runs.iter().flat_map(|run| &run.timeline).map(Timeline::holder_kept_lock).collect()
+    };
+    for library in [Etcd, ClientGo, Redisson, NodeRedlock] {
+        let pairs = plan::outage_fix_cases(library.spec());
+        assert_eq!(pairs.len(), 3, "{library:?}");
+        assert!(
+            pairs.iter().any(|[original, _]| !kept_lock(original).contains(&true)),
+            "{library:?}"
+        );
+        for [_, fixed] in &pairs {
+            let real = kept_lock(fixed);
+            assert!(real.len() >= 3 && !real.contains(&false), "{}: {real:?}", fixed.query);
         }
     }
 }
@@ -193,6 +216,7 @@ fn is_within_limits(setup: &Setup, limits: &Limits, real: &Timeline, observed: D
         FaultKind::Pause => respects(limits.pause),
         FaultKind::Outage => respects(limits.outage(OutageMode::Hang)),
         FaultKind::RefusingOutage => respects(limits.outage(OutageMode::Refuse)),
+        FaultKind::DroppingOutage => respects(limits.outage(OutageMode::Drop)),
         FaultKind::StateLossOutage => respects(limits.outage(OutageMode::LoseState)),
         // The limits do not cover other faults.
         _ => true,

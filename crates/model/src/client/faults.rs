@@ -50,6 +50,7 @@ impl Client {
             | FaultKind::SplitBrain
             | FaultKind::Outage
             | FaultKind::RefusingOutage
+            | FaultKind::DroppingOutage
             | FaultKind::StateLossOutage
             | FaultKind::Revoke => {}
         }
@@ -73,6 +74,7 @@ impl Client {
             | FaultKind::SplitBrain
             | FaultKind::Outage
             | FaultKind::RefusingOutage
+            | FaultKind::DroppingOutage
             | FaultKind::StateLossOutage
             | FaultKind::Revoke => {}
         }

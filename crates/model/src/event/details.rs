@@ -126,3 +126,13 @@ pub enum WriteBlockReason {
     /// The write is in the lock's transaction, and its client is partitioned from the database.
     Partition,
 }
+
+/// The reason that a client still cannot reach the service when an outage is over.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum DisconnectionCause {
+    /// Its attempts to reconnect have failed, and it waits before the next one.
+    Backoff,
+    /// It still uses a connection on which nothing arrives.
+    Silence,
+}

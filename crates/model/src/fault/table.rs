@@ -4,6 +4,7 @@
 use super::{Extent, Fault, Ppm, Route, Start, Target};
 use crate::enumerable::enumerable;
 use crate::node::{ClientId, ServerId};
+use crate::protocol::Transport;
 use crate::service::{FailoverMode, ServiceProfile};
 use crate::time::Duration;
 
@@ -31,7 +32,8 @@ enumerable! {
         /// A failover after which one client remains connected to the old server. A leader without
         /// a quorum cannot serve that client, but an old Redis primary keeps serving it.
         SplitBrain,
-        /// The lock service accepts requests but never replies. A leader-based service has lost its
+        /// The lock service accepts requests, but answers them only when the outage ends, or never on an
+        /// [ideal](crate::protocol::Transport::Ideal) connection. A leader-based service has lost its
         /// quorum, so no lease expires during the outage. Redis keys expire as usual.
         Outage,
         /// A client's work hangs while its library keeps renewing. A client that is not working yet
@@ -44,6 +46,9 @@ enumerable! {
         Revoke,
         /// An outage that resets the connections, and in which every request fails immediately.
         RefusingOutage,
+        /// An outage after which the connections that it has hit stay silent, while new ones work: a
+        /// host has died, and another has taken its place.
+        DroppingOutage,
         /// An outage in which every request fails immediately and all servers lose their
         /// unpersisted state.
         StateLossOutage,
@@ -62,6 +67,8 @@ enumerable! {
         Hang,
         /// See [`FaultKind::RefusingOutage`].
         Refuse,
+        /// See [`FaultKind::DroppingOutage`].
+        Drop,
         /// See [`FaultKind::StateLossOutage`].
         LoseState,
     }
@@ -73,6 +80,7 @@ impl OutageMode {
         let kind = match self {
             OutageMode::Hang => FaultKind::Outage,
             OutageMode::Refuse => FaultKind::RefusingOutage,
+            OutageMode::Drop => FaultKind::DroppingOutage,
             OutageMode::LoseState => FaultKind::StateLossOutage,
         };
         Fault::new(kind, Target::Service, Extent::For(duration))
@@ -83,14 +91,9 @@ impl OutageMode {
         OutageMode::ALL.iter().copied().find(|mode| mode.to_fault(Duration::ZERO).kind == kind)
     }
 
-    /// Returns the modes that have distinct effects on a service. If the service persists its
-    /// locks, `LoseState` is equivalent to `Refuse` and is omitted.
-    pub fn supported_by(profile: &ServiceProfile) -> impl Iterator<Item = OutageMode> + use<> {
-        let persists_locks = profile.persists_locks();
-        OutageMode::ALL
-            .iter()
-            .copied()
-            .filter(move |mode| *mode != OutageMode::LoseState || !persists_locks)
+    /// Returns whether an outage in this mode resets the connections, and refuses new ones.
+    pub fn resets_connections(self) -> bool {
+        matches!(self, OutageMode::Refuse | OutageMode::LoseState)
     }
 }
 
@@ -291,6 +294,14 @@ impl FaultKind {
             FaultKind::RefusingOutage => {
                 FaultRules { targets: &[Service], search_tier: Liveness, ..temporary_rules() }
             }
+            FaultKind::DroppingOutage => FaultRules {
+                targets: &[Service],
+                search_tier: Liveness,
+                is_search_target: |run, _| {
+                    run.distinct_outage(OutageMode::Drop) == OutageMode::Drop
+                },
+                ..temporary_rules()
+            },
             FaultKind::StateLossOutage => FaultRules {
                 targets: &[Service],
                 search_extents: &[SearchExtent::Downtimes],
@@ -404,6 +415,7 @@ impl Fault {
 /// The properties of a run that determine which faults are possible and which can have an effect.
 pub(crate) struct FaultEnvironment {
     pub profile: ServiceProfile,
+    pub transport: Transport,
     pub clients: u8,
     /// The rate at which clock faults slew a clock, or `None` if they step it.
     pub slew: Option<Ppm>,
@@ -412,6 +424,18 @@ pub(crate) struct FaultEnvironment {
 }
 
 impl FaultEnvironment {
+    pub fn distinct_outage(&self, mode: OutageMode) -> OutageMode {
+        match mode {
+            OutageMode::LoseState if self.profile.persists_locks() => OutageMode::Refuse,
+            // Either ends the connection to which the lock is tied.
+            OutageMode::Drop if !self.profile.has_lease() => OutageMode::Refuse,
+            OutageMode::Drop if self.transport == Transport::Ideal => OutageMode::Hang,
+            OutageMode::Hang | OutageMode::Refuse | OutageMode::Drop | OutageMode::LoseState => {
+                mode
+            }
+        }
+    }
+
     pub fn targets(&self, kind: FaultKind) -> Vec<Target> {
         let rules = kind.rules();
         if !(rules.applies_to)(&self.profile) {

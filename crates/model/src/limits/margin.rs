@@ -5,7 +5,7 @@
 //! bounds against runs with random seeds.
 
 use super::worst_case::{A, with_max_latency};
-use crate::protocol::{Protocol, SessionRules};
+use crate::protocol::{MAX_GROWTH_STEPS, Protocol, RenewalRetry, SessionRules, Transport};
 use crate::setup::{AbortPolicy, RenewalPolicy, Setup};
 use crate::time::Duration;
 
@@ -18,6 +18,8 @@ pub(super) struct Margins {
     pub outage: Duration,
     /// The further safety margin for an outage in which requests are refused.
     pub refusal: Duration,
+    /// The further safety margin for an outage in which requests go unanswered.
+    pub silence: Duration,
     /// The safety margin that is added to the work during an outage.
     pub work: Duration,
     /// The safety margin that is added to the measured failover time.
@@ -56,7 +58,8 @@ impl Margins {
 fn session_margins(lock: &Setup, rules: SessionRules) -> Margins {
     let steps_down =
         lock.client_rules.sessions().suspends_leadership && lock.workload.kind().is_leader();
-    let reconnect = margin_if(!steps_down, lock.client_connection().reconnect.longest());
+    let reconnect =
+        margin_if(!steps_down, lock.client_connection().reconnect.of_library().longest());
 
     let slowest = with_max_latency(lock);
     let confirms_session = rules.token_comes_with_grant
@@ -83,6 +86,9 @@ fn session_margins(lock: &Setup, rules: SessionRules) -> Margins {
 /// - Pause: a library can be slow to act on a timer that was due in a pause. A holder has such a timer
 ///   only if its last reply came within the renewal interval, which it may not in the slowest run.
 /// - Step-down: a library that checks its lease only between renewals waits for the last to time out.
+/// - Refusal: resends are simulated with their shortest waits, but the longest can follow the last error.
+/// - Silence: they are simulated with their longest waits, but shorter ones can put one more resend into
+///   the outage, or use up the resends sooner.
 fn key_margins(lock: &Setup) -> Margins {
     let awaits_renewal = !lock.client_rules.keys().last_retry_overrun.is_zero()
         && lock.abort_policy(A) != AbortPolicy::OnLocalExpiry
@@ -92,8 +98,26 @@ fn key_margins(lock: &Setup) -> Margins {
         && !lock.jitter.is_zero()
         && round_trips.contains(&lock.renewal_interval());
 
+    let resends = lock.client_connection().resends;
+    let longest_wait = resends.backoff.after(resends.after_error.saturating_sub(1)).longest();
+    let timeouts = lock.granted_lease().as_micros() / lock.request_timeout().as_micros().max(1);
+    let spread = |failures: u64| resends.backoff.after(failures as u32).spread();
+    let count = timeouts.min(resends.after_timeout.min(MAX_GROWTH_STEPS).into());
+    let total_spread = (0..count).map(spread).fold(Duration::ZERO, |sum, one| sum + one);
+    let can_use_up_resends = timeouts >= resends.after_timeout.into();
+    let silence =
+        if can_use_up_resends { total_spread } else { total_spread.min(lock.request_timeout()) };
+    let is_random = resends.is_random() && lock.has_renewals();
+    // A holder that gives up after its last resend tolerates no outage that outlasts them all.
+    let round_trip = (lock.max_latency() * 2).max(Duration::from_millis(1));
+    let resend_time = round_trip * (u64::from(resends.after_error) + 2) + longest_wait;
+    let gives_up_early = lock.client_connection().renewal_retry == RenewalRetry::Never
+        && lock.renewal_interval() + round_trip + resend_time < lock.granted_lease();
+
     let renewal = renewal_margins(lock);
     Margins {
+        refusal: margin_if(is_random && !gives_up_early, longest_wait),
+        silence: margin_if(is_random, silence),
         pause: renewal.pause + margin_if(reply_races_timer, lock.client_rules.keys().resume_delay),
         step_down: margin_if(awaits_renewal, lock.renewal_timeout()),
         ..renewal
@@ -131,7 +155,9 @@ fn renewal_margins(lock: &Setup) -> Margins {
     }
     let stops_at_write = lock.clients[A].renewal == RenewalPolicy::UntilWrite;
     let pause = lock.jitter * 2 + margin_if(stops_at_write, lock.max_latency() * 2);
-    let outage = pause + lock.renewal_timeout();
+    let waits_for_timeout = lock.client_connection().transport == Transport::ReplacedOnTimeout;
+    let timeout = margin_if(waits_for_timeout, lock.request_timeout().finite().unwrap_or_default());
+    let outage = pause + lock.renewal_timeout().max(timeout);
     Margins { pause, outage, work: outage, ..Margins::default() }
 }
 

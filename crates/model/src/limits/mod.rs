@@ -49,7 +49,7 @@ pub struct Limits {
     /// The pause tolerance: the longest process pause during which the holder keeps the lock, in whole
     /// milliseconds.
     pub pause: Limit,
-    /// The outage tolerance for each outage mode that applies to the service, in whole
+    /// The outage tolerance for each [distinct](Setup::distinct_outage) outage mode, in whole
     /// milliseconds.
     pub outages: Vec<OutageLimit>,
     /// The failover time: the longest time from the holder's crash until the next client acquires
@@ -90,6 +90,15 @@ impl Setup {
     }
 }
 
+impl OutageLimit {
+    /// Computes the tolerance of `lock` for each [distinct](Setup::distinct_outage) outage mode.
+    pub fn all(lock: &Setup) -> Vec<OutageLimit> {
+        let modes =
+            OutageMode::ALL.iter().copied().filter(|mode| lock.distinct_outage(*mode) == *mode);
+        modes.map(|mode| OutageLimit { mode, limit: outage_tolerance(lock, mode) }).collect()
+    }
+}
+
 impl Limits {
     /// Computes the limits of a setup that is known to be valid, like [`Setup::limits`].
     pub fn of(setup: &Setup) -> Limits {
@@ -97,9 +106,7 @@ impl Limits {
         Limits {
             lease: lock.granted_lease(),
             pause: pause_tolerance(&lock),
-            outages: OutageMode::supported_by(&lock.profile())
-                .map(|mode| OutageLimit { mode, limit: outage_tolerance(&lock, mode) })
-                .collect(),
+            outages: OutageLimit::all(&lock),
             failover: failover_time(&lock),
             loss: DataLoss::of(setup),
         }
@@ -118,14 +125,12 @@ impl Limits {
         worst.unwrap_or(OutageLimit { mode: OutageMode::Hang, limit })
     }
 
-    /// Returns the tolerance for one outage mode. If the service persists its locks, a restart
-    /// counts as an outage in which requests are refused.
+    /// Returns the tolerance for one outage mode, or for the [one](Setup::distinct_outage) that does the
+    /// same to this lock.
     pub fn outage(&self, mode: OutageMode) -> Limit {
-        let limit_for = |mode| self.outages.iter().find(|outage| outage.mode == mode).copied();
-        limit_for(mode)
-            .or(limit_for(OutageMode::Refuse))
-            .unwrap_or_else(|| self.worst_outage())
-            .limit
+        let mode = self.pause.witness.distinct_outage(mode);
+        let outage = self.outages.iter().copied().find(|outage| outage.mode == mode);
+        outage.unwrap_or_else(|| self.worst_outage()).limit
     }
 
     /// Returns whether a process pause of this duration is within the pause tolerance.

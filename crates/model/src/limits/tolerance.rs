@@ -44,7 +44,7 @@ pub fn pause_tolerance(lock: &Setup) -> Limit {
 /// whole milliseconds.
 pub fn outage_tolerance(setup: &Setup, mode: OutageMode) -> Limit {
     let lock = &baseline(setup);
-    if mode == OutageMode::LoseState {
+    if lock.distinct_outage(mode) == OutageMode::LoseState {
         // The lock is lost as soon as the servers stop, however quickly they restart.
         let restart =
             mode.to_fault(Duration::from_millis(100)).with_start(Start::at_anchor(A, Anchor::Work));
@@ -164,7 +164,9 @@ impl ToleranceSearch {
                 && (recovers_at_random(lock) || runs::lacks_work_margin(lock)));
         let margin = match disruption {
             Disruption::Pause => margins.pause,
-            Disruption::Outage(OutageMode::Hang) => margins.outage,
+            Disruption::Outage(OutageMode::Hang | OutageMode::Drop) => {
+                margins.outage + margins.silence
+            }
             Disruption::Outage(OutageMode::Refuse | OutageMode::LoseState) => {
                 margins.outage + margins.refusal
             }

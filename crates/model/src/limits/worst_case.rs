@@ -29,7 +29,7 @@ pub(super) fn reconnects_at_random(lock: &Setup) -> bool {
     let Protocol::Sessions(rules) = lock.profile().protocol else { return false };
     let silence = (lock.renewal_interval() + lock.jitter * 2).max(lock.max_latency() * 2);
     (lock.has_renewals() || !lock.workload.kind().is_scheduled())
-        && lock.client_connection().reconnect.is_random()
+        && lock.client_connection().reconnect.of_library().is_random()
         && rules.disconnect_timeout.is_some_and(|timeout| {
             timeout.deadline(Time::ZERO, Time::ZERO, lock.granted_lease()) <= Time::ZERO + silence
         })
@@ -43,7 +43,7 @@ pub(super) fn recovers_at_random(lock: &Setup) -> bool {
         return false;
     }
 
-    let backoff = lock.client_connection().reconnect;
+    let backoff = lock.client_connection().reconnect.of_library();
     let round_trip = lock.max_latency() * 2;
     let reconnection = backoff.longest() + round_trip;
     (backoff.is_random() && reconnection >= lock.granted_lease())

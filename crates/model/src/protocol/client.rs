@@ -75,7 +75,7 @@ impl LockClient {
                 context.network.reconnect(lock.id);
                 // A mutex learns of the loss only through its new session, which is then connected.
                 if lock.options.holds_until_canceled {
-                    lock.options.connection.reconnect.draw(context.random)
+                    lock.options.connection.reconnect.of_library().draw(context.random)
                 } else {
                     Duration::ZERO
                 }

@@ -1,8 +1,7 @@
 //! A client's connection to the lock service: its timeouts, and what it retries.
 
-use std::ops::RangeInclusive;
-
-use crate::random::Random;
+use super::backoff::{ExponentialBackoff, ReconnectBackoff};
+use crate::random::{Backoff, Random};
 use crate::time::Duration;
 
 /// How a client connects to the lock service, in any protocol.
@@ -15,10 +14,14 @@ pub struct ClientConnection {
     /// How long the client still accepts a late grant, if that is longer than `request_timeout`.
     pub acquire_timeout: Option<Duration>,
     /// How long a [long-lived](Transport::LongLived) connection stays in use after it has gone silent.
-    /// `None` if that is up to the lock protocol.
+    /// `None` if only the lock protocol ever replaces it.
     pub silence_timeout: Option<Duration>,
+    /// How long an attempt to replace a silent connection takes to fail.
+    pub connect_timeout: Duration,
     /// The wait before a new connection.
     pub reconnect: ReconnectBackoff,
+    /// How often the client itself resends a request that has failed.
+    pub resends: Resends,
     /// What the client does when no server replies to an attempt to acquire or release the lock.
     pub on_error: RequestErrorPolicy,
     /// When the client retries a renewal that has failed.
@@ -35,11 +38,52 @@ impl ClientConnection {
         request_timeout: RequestTimeout::After(Duration::from_millis(500)),
         acquire_timeout: None,
         silence_timeout: None,
+        connect_timeout: Duration::ZERO,
         reconnect: ReconnectBackoff::IMMEDIATE,
+        resends: Resends::NONE,
         on_error: RequestErrorPolicy::LikeDenial,
         renewal_retry: RenewalRetry::OnTimeout,
         watch_retry: None,
     };
+
+    /// Returns whether a connection that has gone silent also holds up the client's later requests. A
+    /// pool would have other connections, but the client waits forever if nothing times out.
+    pub fn stays_silent(&self) -> bool {
+        match self.transport {
+            Transport::Ideal => false,
+            Transport::LongLived => true,
+            Transport::ReplacedOnTimeout | Transport::PerRequest => {
+                self.request_timeout == RequestTimeout::NONE
+            }
+        }
+    }
+
+    /// Returns whether a driver reconnects in the background, so that the lock library sees no refusal.
+    pub(crate) fn queues_requests(&self) -> bool {
+        matches!(self.reconnect, ReconnectBackoff::Exponential(_))
+    }
+
+    /// Returns whether chance decides how soon the client reaches the service after an outage.
+    pub fn recovers_at_random(&self) -> bool {
+        self.queues_requests() || self.silence_timeout.is_some() || self.resends.is_random()
+    }
+
+    /// Returns how long it takes to replace a connection that has been silent for `elapsed`, if new
+    /// connections have been silent too until now. Returns `None` if it is never replaced.
+    pub(crate) fn time_to_replace(
+        &self,
+        elapsed: Duration,
+        random: &mut Random,
+    ) -> Option<Duration> {
+        let detection = self.silence_timeout?.saturating_sub(elapsed);
+        // The timeout is an upper limit, so at worst the client has noticed early and tried in vain.
+        if !detection.is_zero() && random.backoff != Backoff::Longest {
+            return Some(detection);
+        }
+        let failures = elapsed.as_micros().checked_div(self.connect_timeout.as_micros());
+        let backoff = self.reconnect.after(failures.unwrap_or_default() as u32);
+        Some(detection.max(random.backoff_up_to(self.connect_timeout) + backoff.draw(random)))
+    }
 
     /// Returns the connection with the quickest retries that a real client can make. By default, it
     /// describes the slowest.
@@ -95,6 +139,9 @@ pub enum RequestTimeout {
 }
 
 impl RequestTimeout {
+    /// The client waits forever.
+    pub const NONE: RequestTimeout = RequestTimeout::After(Duration::FOREVER);
+
     /// Returns the timeout of a client that has this renewal deadline.
     pub fn for_deadline(self, deadline: Duration) -> Duration {
         match self {
@@ -104,36 +151,31 @@ impl RequestTimeout {
     }
 }
 
-/// How long a client waits before it opens a new connection.
+/// How often a key store's client resends a request that has failed, before the lock library hears of it.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub struct ReconnectBackoff {
-    shortest: Duration,
-    longest: Duration,
+pub struct Resends {
+    /// The number of resends if the request times out.
+    pub after_timeout: u32,
+    /// The number of resends if it is refused.
+    pub after_error: u32,
+    /// The wait before each of them.
+    pub backoff: ExponentialBackoff,
+    /// Whether a request for the lock is resent too.
+    pub includes_acquire: bool,
 }
 
-impl ReconnectBackoff {
-    /// No wait.
-    pub const IMMEDIATE: ReconnectBackoff =
-        ReconnectBackoff::uniform(Duration::ZERO..=Duration::ZERO);
+impl Resends {
+    /// No request is resent.
+    pub const NONE: Resends = Resends {
+        after_timeout: 0,
+        after_error: 0,
+        backoff: ExponentialBackoff::constant(Duration::ZERO),
+        includes_acquire: false,
+    };
 
-    /// Creates a backoff that is drawn from `range` each time.
-    pub const fn uniform(range: RangeInclusive<Duration>) -> ReconnectBackoff {
-        ReconnectBackoff { shortest: *range.start(), longest: *range.end() }
-    }
-
-    /// Returns the longest wait.
-    pub fn longest(self) -> Duration {
-        self.longest
-    }
-
-    /// Returns whether the wait depends on chance.
-    pub(crate) fn is_random(self) -> bool {
-        self.shortest < self.longest
-    }
-
-    /// Returns the next wait.
-    pub(crate) fn draw(self, random: &mut Random) -> Duration {
-        self.shortest + random.backoff_up_to(self.longest.saturating_sub(self.shortest))
+    /// Returns whether chance decides when a request is resent.
+    pub fn is_random(&self) -> bool {
+        self.after_timeout.max(self.after_error) > 0 && self.backoff.after(1).is_random()
     }
 }
 
@@ -162,6 +204,8 @@ pub enum RenewalRetry {
     After(Duration),
     /// The client retries after the renewal interval or this duration, whichever is longer.
     NextInterval(Duration),
+    /// The client sleeps for a renewal interval after the failure.
+    AfterInterval,
     /// The client retries any failure, even a denial. It reports the loss only when its lease has
     /// expired before the next try, so a try that hangs delays the report beyond the expiry.
     UntilExpiry,

@@ -50,6 +50,9 @@ pub struct SessionClientRules {
     /// Whether the library manages one session for the life of the process. It then also has to
     /// reconnect before it can acquire or release, and it replaces a waiter's expired session.
     pub keeps_session: bool,
+    /// Whether an application may use one session for several locks in turn, and acquiring one does not
+    /// renew it. A run always has a new session, but the limits allow for one that is about to renew.
+    pub may_reuse_session: bool,
     /// The longest time after a pause until the library tells the application that the lock may be
     /// lost. The application keeps working in the meantime.
     pub notification_delay: Duration,
@@ -74,6 +77,7 @@ impl SessionClientRules {
         times_expiry_from_disconnect: false,
         times_renewal_from_reply: false,
         keeps_session: false,
+        may_reuse_session: false,
         notification_delay: Duration::ZERO,
         election_stall: Duration::ZERO,
         release_timeout: ReleaseTimeout::Never,

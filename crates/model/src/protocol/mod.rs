@@ -4,6 +4,7 @@
 //! (`keys`), a waiter that has seen no change for a lease (`record`), or the end of the connection
 //! (`connection`).
 
+mod backoff;
 mod client;
 mod client_connection;
 mod client_rules;
@@ -15,9 +16,11 @@ mod rules;
 mod server;
 mod sessions;
 
+pub(crate) use backoff::MAX_GROWTH_STEPS;
+pub use backoff::{BackoffJitter, ExponentialBackoff, ReconnectBackoff, UniformBackoff};
 pub(crate) use client::LockClient;
 pub use client_connection::{
-    ClientConnection, ReconnectBackoff, RenewalRetry, RequestErrorPolicy, RequestTimeout, Transport,
+    ClientConnection, RenewalRetry, RequestErrorPolicy, RequestTimeout, Resends, Transport,
 };
 pub use client_rules::{
     CleanupPolicy, ClientRules, KeyClientRules, ReleaseTimeout, SessionClientRules,

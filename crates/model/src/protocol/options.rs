@@ -50,6 +50,11 @@ impl LockOptions {
     pub fn reply_timeout(&self) -> Duration {
         self.request_timeout.max(round_trip_timeout(self.max_latency))
     }
+
+    /// Returns the time between two sends of a request that the client retries promptly.
+    pub fn resend_interval(&self) -> Duration {
+        resend_interval(self.max_latency)
+    }
 }
 
 /// Returns the [`RESEND_INTERVAL`], or a longer time on a slow network.

@@ -192,15 +192,16 @@ impl LockService {
     }
 
     /// Begins an outage. Keys continue to expire by the wall clock, and a lock that is tied to a connection
-    /// ends if that is reset.
+    /// ends if that is reset or dropped.
     pub fn begin_outage(&mut self, mode: OutageMode, context: &mut Context) {
         match (self, mode) {
             (LockService::Sessions(sessions), _) => sessions.begin_outage(mode, context),
             (LockService::Keys(keys), OutageMode::LoseState) => keys.lose_all_data(context),
-            (LockService::Connections(server), OutageMode::Refuse | OutageMode::LoseState) => {
-                server.drop_all_sessions(context)
-            }
-            (LockService::Keys(_), OutageMode::Hang | OutageMode::Refuse)
+            (
+                LockService::Connections(server),
+                OutageMode::Refuse | OutageMode::Drop | OutageMode::LoseState,
+            ) => server.drop_all_sessions(context),
+            (LockService::Keys(_), OutageMode::Hang | OutageMode::Refuse | OutageMode::Drop)
             | (LockService::Connections(_), OutageMode::Hang)
             | (LockService::Record(_), _) => {}
         }
@@ -214,7 +215,7 @@ impl LockService {
         }
     }
 
-    /// Handles a request that arrives during an outage.
+    /// Handles a request that arrives during an outage, unless the client's connection holds or drops it.
     pub fn handle_request_during_outage(
         &self,
         mode: OutageMode,
@@ -225,11 +226,11 @@ impl LockService {
     ) {
         let reply = match (mode, self) {
             (OutageMode::Refuse | OutageMode::LoseState, _) => Reply::Unavailable,
-            (OutageMode::Hang, LockService::Record(_)) => Reply::Stalled,
+            (OutageMode::Hang | OutageMode::Drop, LockService::Record(_)) => Reply::Stalled,
             // The clients of these services retry after a fixed timeout, whether or not the request
             // was delivered.
             (
-                OutageMode::Hang,
+                OutageMode::Hang | OutageMode::Drop,
                 LockService::Sessions(_) | LockService::Keys(_) | LockService::Connections(_),
             ) => return,
         };

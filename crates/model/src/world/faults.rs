@@ -9,6 +9,7 @@ use crate::fact::Fact;
 use crate::fault::{ClockDirection, Extent, Fault, FaultKind, OutageMode, Target};
 use crate::message::Message;
 use crate::node::{ClientId, Node, ServerId};
+use crate::protocol::LockService;
 use crate::time::{Duration, Time};
 
 const SERVICE: Node = Node::Server(ServerId::FIRST);
@@ -22,7 +23,11 @@ impl Actors<'_> {
 
         match (kind, target) {
             (
-                FaultKind::Pause | FaultKind::Outage | FaultKind::RefusingOutage | FaultKind::Hang,
+                FaultKind::Pause
+                | FaultKind::Outage
+                | FaultKind::RefusingOutage
+                | FaultKind::DroppingOutage
+                | FaultKind::Hang,
                 _,
             ) if duration == Some(Duration::ZERO) => {
                 return;
@@ -69,19 +74,22 @@ impl Actors<'_> {
                 self.service.crash_server(server, duration, context)
             }
             (FaultKind::Failover, Target::Service) => {
-                duration = Some(self.service.fail_over(context))
+                duration = Some(self.service.fail_over(context));
+                if matches!(self.service, LockService::Keys(_)) {
+                    self.replace_connections(None, context);
+                }
             }
             (_, Target::Service) if let Some(mode) = OutageMode::from_kind(kind) => {
                 if self.outages.begin(mode) {
                     context.emit(SERVICE, EventKind::OutageBegan { mode });
                 }
-                if mode != OutageMode::Hang {
-                    context.network.cancel_retransmissions(None);
-                }
                 let keeps_locks =
                     mode == OutageMode::LoseState && self.config.profile.persists_locks();
                 self.service
                     .begin_outage(if keeps_locks { OutageMode::Refuse } else { mode }, context);
+                if mode.resets_connections() {
+                    self.reset_connections(context);
+                }
             }
             (FaultKind::SplitBrain, Target::Client(id)) => {
                 if !self.service.begin_split_brain(id, duration, context) {
@@ -115,7 +123,8 @@ impl Actors<'_> {
                 self.service.heal_split_brain(id, context)
             }
             (FaultKind::Restart, Target::Server(server)) => {
-                self.service.restart_server(server, context)
+                self.service.restart_server(server, context);
+                self.replace_connections(Some(server), context);
             }
             (FaultKind::Partition, Target::Connection(id, server)) => {
                 if context.network.heal(id, server) {
@@ -127,10 +136,9 @@ impl Actors<'_> {
                         self.retry_writes(context);
                     }
                     let client = self.client(id);
-                    context.retransmit(&|message, now| client.awaits(message, now));
+                    context.retransmit(id, &|message, now| client.awaits(message, now));
                 }
             }
-            (FaultKind::MessageLoss, Target::Message(id, _)) => context.network.reconnect(id),
             (FaultKind::Failover, _) => {
                 self.service.complete_failover(context);
                 self.retry_writes(context);
@@ -140,6 +148,7 @@ impl Actors<'_> {
                 if self.outages.mode().is_none() {
                     context.emit(SERVICE, EventKind::OutageEnded);
                     self.service.end_outage(context);
+                    self.recover_connections(context);
                     self.retry_writes(context);
                 }
             }

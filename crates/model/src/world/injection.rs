@@ -116,7 +116,9 @@ impl World {
                     predicate(envelope.from) || predicate(envelope.to)
                 }
                 ScheduledEvent::LeaseCheck(server, _) => predicate(Node::Server(server)),
-                ScheduledEvent::ClientTimer(client, _) => predicate(Node::Client(client)),
+                ScheduledEvent::ClientTimer(client, _) | ScheduledEvent::Reconnects(client) => {
+                    predicate(Node::Client(client))
+                }
             })
     }
 
@@ -315,6 +317,7 @@ fn is_write_arrival(client: ClientId, event: &ScheduledEvent) -> bool {
         | ScheduledEvent::FaultBegins(_)
         | ScheduledEvent::FaultEnds(..)
         | ScheduledEvent::MinDurationEnds
+        | ScheduledEvent::Reconnects(_)
         | ScheduledEvent::LeaseCheck(..)
         | ScheduledEvent::LockDelayCheck
         | ScheduledEvent::PeriodBegins(_)

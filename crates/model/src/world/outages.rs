@@ -17,9 +17,10 @@ impl ActiveOutages {
         self.0[mode as usize] -= 1;
     }
 
-    /// Returns the mode that applies to requests. Refusal takes precedence, because a refused
-    /// request cannot hang.
+    /// Returns the mode that applies to requests. A refused request cannot be dropped, and a dropped one
+    /// cannot hang.
     pub fn mode(self) -> Option<OutageMode> {
-        OutageMode::ALL.iter().copied().rfind(|mode| self.0[*mode as usize] > 0)
+        let modes = [OutageMode::LoseState, OutageMode::Refuse, OutageMode::Drop, OutageMode::Hang];
+        modes.into_iter().find(|mode| self.0[*mode as usize] > 0)
     }
 }

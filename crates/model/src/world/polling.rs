@@ -55,6 +55,7 @@ impl World {
             ScheduledEvent::FaultBegins(_)
             | ScheduledEvent::FaultEnds(..)
             | ScheduledEvent::MinDurationEnds
+            | ScheduledEvent::Reconnects(_)
             | ScheduledEvent::LeaseCheck(..)
             | ScheduledEvent::LockDelayCheck
             | ScheduledEvent::PeriodBegins(_) => true,

@@ -8,9 +8,10 @@ use ClientStatus::{Exited, Hung, Idle, Releasing, Waiting, Working};
 use super::World;
 use crate::event_queue::{ScheduledEvent, Timer};
 use crate::message::{Envelope, Message};
-use crate::node::{ClientId, Period};
+use crate::node::{ClientId, Period, ServerId};
 use crate::outcome::{RunEnd, RunEndReason};
 use crate::protocol::{Protocol, RenewMode};
+use crate::setup::AbortPolicy;
 use crate::time::{Duration, Time};
 use crate::workload::{ClientStatus, RunStatus};
 
@@ -121,11 +122,36 @@ impl World {
     /// Returns whether a former leader will never stop working, and has had the time to write again.
     fn is_stale_forever(&self, id: ClientId) -> bool {
         let setup = self.setup();
-        setup.has_unaware_leaders()
-            && !self.clients[id.index()].keeps_renewing(self.now)
+        let is_unaware =
+            setup.has_unaware_leaders() && !self.clients[id.index()].keeps_renewing(self.now);
+        (is_unaware || self.awaits_renewal_forever(id))
             && self.faults.last_activity.is_some_and(|last| {
                 self.now >= last + setup.granted_lease() + setup.max_work_duration() * 2
             })
+    }
+
+    /// Returns whether a leader stops only when a renewal fails, while its last one will never end.
+    fn awaits_renewal_forever(&self, id: ClientId) -> bool {
+        let setup = self.setup();
+        self.waits_forever(id)
+            && setup.checks_expiry_at_renewal()
+            && setup.renewal_deadline().is_none()
+            && setup.abort_policy(id) < AbortPolicy::OnLocalExpiry
+            && !setup.clients[id].checks_lease
+    }
+
+    /// Returns whether a client waits without a timeout for a reply that will never come.
+    fn waits_forever(&self, id: ClientId) -> bool {
+        let options = &self.config.options;
+        if options.request_timeout != Duration::FOREVER {
+            return false;
+        }
+        let reaches =
+            |server| self.service.is_up(server) && !self.network.is_partitioned(id, server);
+        self.clients[id.index()].has_open_request()
+            && !ServerId::first(self.profile().servers).all(reaches)
+            && self.network.is_idle()
+            && !self.has_pending_fault()
     }
 
     /// Returns whether a write is on its way to storage. Its client may already have exited.
@@ -141,7 +167,8 @@ impl World {
     /// Returns whether a client that has begun a job is still running it and may finish it.
     fn may_finish_job(&self, id: ClientId) -> bool {
         match self.status(id) {
-            Waiting | Working => true,
+            Working => true,
+            Waiting => !self.waits_forever(id),
             Releasing => !self.is_locked_out(id),
             Hung => self.has_pending_fault(),
             Idle | Exited => false,
@@ -204,7 +231,8 @@ impl RunStatus for World {
             || self.event_queue.iter().any(|(at, event)| match event {
                 ScheduledEvent::FaultBegins(_)
                 | ScheduledEvent::FaultEnds(..)
-                | ScheduledEvent::MinDurationEnds => true,
+                | ScheduledEvent::MinDurationEnds
+                | ScheduledEvent::Reconnects(_) => true,
                 ScheduledEvent::MessageArrives(envelope) => {
                     self.is_delayed_write(&envelope.message, at)
                 }

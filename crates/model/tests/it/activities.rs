@@ -89,7 +89,7 @@ fn counterfactual(blocker: Blocker) -> [&'static str; 3] {
             "",
         ],
         Blocker::HungRequest => [
-            "library=client-go&workload=update&starts=0,2&scenario=custom",
+            "library=client-go&request-timeout=half&silence-timeout=0&workload=update&starts=0,2&scenario=custom",
             "&faults=lose:B-service:1",
             "",
         ],

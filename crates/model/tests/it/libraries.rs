@@ -28,7 +28,9 @@ fn client_go_keeps_leading_while_release_on_cancel_hangs() {
         first_event_time(&run_query(query), |it| matches!(it.kind, EventKind::Aborted { .. }))
     };
     let releasing = format!("{partitioned}&shutdown=release");
-    assert_eq!(abort_time(&releasing).since(abort_time(partitioned)), millis(30_500));
+    assert_eq!(abort_time(&releasing).since(abort_time(partitioned)), seconds(61));
+    let with_timeout = format!("{releasing}&request-timeout=half");
+    assert_eq!(abort_time(&with_timeout).since(abort_time(partitioned)), millis(30_500));
     assert!(run_query(partitioned).outcome.work_overlap.is_zero());
     assert!(run_query(&releasing).outcome.work_overlap > seconds(20));
     let refused = "library=client-go&scenario=outage&outage-mode=refuse&pause=30";
@@ -38,10 +40,11 @@ fn client_go_keeps_leading_while_release_on_cancel_hangs() {
 }
 
 #[test]
-fn client_go_survives_60_s_of_refused_requests_but_not_35_s_of_hanging() {
-    let limits = limits("library=client-go&lease=66&deadline=61");
+fn client_go_survives_60_s_of_refused_requests_but_not_35_s_of_silence() {
+    let limits =
+        limits("library=client-go&lease=66&deadline=61&request-timeout=half&silence-timeout=0");
     assert!(limits.outage(OutageMode::Refuse).duration.covers(seconds(60)));
-    assert!(!limits.outage(OutageMode::Hang).duration.covers(seconds(35)));
+    assert!(!limits.outage(OutageMode::Drop).duration.covers(seconds(35)));
 }
 
 #[test]
@@ -171,8 +174,11 @@ fn lost_renewal_costs_the_lock_only_if_the_library_keeps_its_silent_connection()
             matches!(it, EventKind::Aborted { reason: AbortReason::SteppedDown })
         })
     };
-    assert!(steps_down("library=etcd&lease=15"));
-    assert!(!steps_down("service=etcd&lease=15") && !steps_down("library=client-go"));
+    assert!(steps_down("library=etcd&lease=15") && steps_down("library=client-go"));
+    assert!(
+        !steps_down("service=etcd&lease=15")
+            && !steps_down("library=client-go&request-timeout=half&silence-timeout=0")
+    );
 }
 
 #[test]
@@ -195,7 +201,9 @@ fn node_redlock_works_until_its_lease_expires_while_others_stop_at_a_denied_rene
 #[test]
 fn node_redlock_leader_overlaps_during_its_last_retry_unless_it_has_its_own_timer() {
     let overlap = |settings: &str| {
-        let query = format!("library=node-redlock&workload=leader&lease=6&{settings}");
+        let query = format!(
+            "library=node-redlock&request-timeout=0.5&silence-timeout=0.5&reconnect=0.1&workload=leader&lease=6&{settings}"
+        );
         leader_overlap(parse_query(&query).run().setup()).duration
     };
     for threshold in ["renew-threshold=2.1", "renew-threshold=2.5"] {
@@ -234,7 +242,9 @@ fn request_that_has_timed_out_is_retransmitted_only_if_its_connection_stays_open
         ));
         grant_time(&run, A) == at_millis(10_021)
     };
-    assert_eq!(["redis-py", "shedlock", "redisson"].map(is_granted), [false, false, true]);
+    let clients =
+        ["redis-py&request-retries=0", "shedlock&request-timeout=1", "shedlock", "redisson"];
+    assert_eq!(clients.map(is_granted), [false, false, true, true]);
 }
 
 #[test]
@@ -264,18 +274,15 @@ fn shutdown_after_the_last_check_stops_the_write_only_if_it_interrupts_the_appli
 #[test]
 fn nothing_is_retransmitted_once_either_end_has_crashed() {
     for query in [
-        "library=redis-py&work=2&faults=partition:A-service:0.03:0.4,crash:redis1:0.1:0.1",
+        "library=redis-py&work=2&faults=partition:A-service:0.03:0.4,crash:redis1:0.1:0.4",
         "library=redisson&work=2&faults=partition:A-service:0.03:2,forget:service:0.1:0.1",
         "library=redisson&work=20&faults=partition:A-service:1:4,crash:A:3",
     ] {
         let run = run_query(&["lease=6&scenario=custom&", query].concat());
-        assert!(
-            run.causes
-                .failed_messages
-                .iter()
-                .all(|streak| streak.fate != MessageFate::Retransmitted),
-            "{query}"
-        );
+        // A request that the client makes after the crash is a new one.
+        let crash = run.causes.faults[1].span.from;
+        let mut earlier = run.causes.failed_messages.iter().filter(|streak| streak.first < crash);
+        assert!(earlier.all(|streak| streak.fate != MessageFate::Retransmitted), "{query}");
     }
 }
 

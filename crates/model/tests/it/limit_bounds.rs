@@ -98,10 +98,14 @@ fn disruption_is_tolerated_up_to_its_limit_and_not_beyond_the_margin() {
             let Some(limit) = limit.finite() else { continue };
             let margin = match lock.profile().protocol {
                 Protocol::Sessions(_) if disruption != Disruption::Pause => {
-                    let backoff = lock.client_connection().reconnect.longest();
+                    let backoff = lock.client_connection().reconnect.of_library().longest();
                     let awaits_error =
                         !backoff.is_zero() && disruption == Disruption::Outage(OutageMode::Refuse);
                     if awaits_error { backoff + lock.latency * 2 } else { backoff }
+                }
+                Protocol::Keys(_) if disruption != Disruption::Pause => {
+                    let resends = lock.client_connection().resends;
+                    resends.backoff.longest * u64::from(resends.after_timeout)
                 }
                 _ => Duration::ZERO,
             };

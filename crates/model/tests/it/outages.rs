@@ -17,14 +17,18 @@ fn is_state_lost(kind: EventKind) -> bool {
 
 /// Both results were observed with client-go against a real API server.
 #[test]
-fn deadline_of_61_s_survives_60_s_of_refused_requests_but_not_35_s_of_hanging() {
-    let lock = "library=client-go&lease=66&deadline=61";
+fn deadline_of_61_s_survives_60_s_of_refused_requests_but_not_35_s_of_silence() {
+    let lock = "library=client-go&lease=66&deadline=61&request-timeout=half&silence-timeout=0";
     let stepdowns =
         |outage| run_query(&format!("{lock}&scenario=outage&{outage}")).outcome.stepdowns;
-    assert_eq!(["outage-mode=refuse&pause=60", "pause=35", "pause=30"].map(stepdowns), [0, 1, 0]);
+    assert_eq!(
+        ["outage-mode=refuse&pause=60", "outage-mode=drop&pause=35", "outage-mode=drop&pause=30"]
+            .map(stepdowns),
+        [0, 1, 0]
+    );
     let limits = Limits::of(&run_query(lock).setup);
     let OutageLimit { mode, limit: worst } = limits.worst_outage();
-    assert_eq!(mode, OutageMode::Hang);
+    assert_eq!(mode, OutageMode::Drop);
     assert!(
         worst.duration.finite().is_some_and(|it| (seconds(30)..seconds(31)).contains(&it)),
         "{worst:?}"
@@ -127,4 +131,13 @@ fn consul_holder_keeps_renewing_after_its_watch_has_failed() {
         run_query("service=consul&lease=15&work=60&scenario=outage&outage-mode=refuse&pause=2");
     assert!(trace.events.iter().any(|event| matches!(event.kind, EventKind::LossDetected { .. })));
     assert!(lock_end_time(&trace, A, LockEndReason::Released) > at_millis(60_000));
+}
+
+#[test]
+fn cleanup_that_hangs_does_not_delete_the_key_of_the_next_attempt() {
+    let run = run_query(
+        "service=redis&workload=leader&scenario=custom&lease=24&interval=1&request-timeout=0.5\
+         &request-retries=0&renew-retry=prompt&faults=outage:service:0.02:0.723296",
+    );
+    assert_eq!(run.outcome.work_overlap, Duration::ZERO);
 }

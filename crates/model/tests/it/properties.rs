@@ -35,6 +35,8 @@ fn is_external(kind: EventKind) -> bool {
         EventKind::LocalLeaseExpired
             | EventKind::Partitioned { .. }
             | EventKind::PartitionHealed { .. }
+            | EventKind::StillDisconnected { .. }
+            | EventKind::Reconnected
             | EventKind::MessageDelayed { .. }
             | EventKind::ClientClockChanged { .. }
     )

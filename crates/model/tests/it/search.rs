@@ -342,7 +342,7 @@ fn bounds_parse_and_print_consistently() {
         (
             "late:1:pause.rain",
             "Unknown fault kind: rain. Expected any of \
-             pause.crash.delay.partition.jump.restart.failover.lose.back.split.outage.hang.stop.revoke.refuse.forget.leak, or none.",
+             pause.crash.delay.partition.jump.restart.failover.lose.back.split.outage.hang.stop.revoke.refuse.drop.forget.leak, or none.",
         ),
         ("late:1:pause.", "Missing fault kind. Expected any of pause.crash"),
         ("late:1:pause:2", "Unexpected extra option: 2."),

@@ -38,6 +38,9 @@ fn finished_runs() -> impl Iterator<Item = (Params, Trace)> {
         "service=zookeeper&workload=leader&scenario=custom&lease=1.173145&abort=on&retry-work=on&work=0\
          &interval=1.972&deadline=2.1&clients=3&starts=2&tick=2.35&max-session=1.859454&worst-backoff=on\
          &faults=hang:A:work~2",
+        // A is busy until it has replaced its silent connection, and then leaks the lock.
+        "library=curator&workload=cron&scenario=custom&lease=6&every=1.5\
+         &faults=failover:service:write~1.749,leak:A:acquired~1.323739,lose:A-service:write~0.832569",
         // B is elected after its library has given up on the session.
         "workload=leader&scenario=custom&lease=4&work=0&latency=0&starts=0.052&recheck=off\
          &faults=forget:service:read~1.25:5.55436",

@@ -62,7 +62,10 @@ fn suggested_fix_prevents_rejected_writes_after_early_unlock() {
 #[test]
 fn next_step_button_and_checker_propose_same_settings() {
     for (input, check) in [
-        ("library=client-go&scenario=outage&pause=60", "library=client-go&outage=60"),
+        (
+            "library=client-go&scenario=outage&pause=60",
+            "library=client-go&outage=60&outage-mode=hang",
+        ),
         (
             "library=laravel&scenario=crash&every=5m&work=40",
             "library=laravel&every=5m&work=40&wait=10m",

@@ -5,7 +5,7 @@ use locksim_model::service::ZooKeeper;
 
 use crate::library::{Field, FieldCondition, Unit};
 use crate::typed_number;
-use crate::{Params, Query, RenewalChoice, Value, parse_duration};
+use crate::{Key, Params, Query, RenewalChoice, Value, parse_duration};
 
 const MINUTE: Duration = Duration::from_secs(60);
 
@@ -50,6 +50,15 @@ impl Params {
     /// Returns whether lock holders renew their lease.
     pub(crate) fn renews(&self) -> bool {
         self.renewal() != RenewalChoice::Off
+    }
+
+    /// Returns the value of the URL parameter `key`, or what `auto` stands for if it is the renewal interval
+    /// or a setting of the connection.
+    pub fn explicit_value(&self, key: &Key) -> Value {
+        let interval = self.with_auto_resolved().interval;
+        let interval = interval.map(|interval| Duration::from_millis(interval.as_millis()));
+        let connection = self.connection.or(self.connection_defaults());
+        Params { interval: self.interval.or(interval), connection, ..*self }.get(key)
     }
 
     /// Returns these parameters with each `auto` replaced by the concrete value that a library

@@ -9,6 +9,7 @@
 //!
 //! The [`LibrarySpec`] adds the URL defaults and the text that the checker shows.
 
+mod connection;
 mod field;
 mod lookup;
 mod schedulers;
@@ -29,6 +30,7 @@ mod redisson;
 mod redsync;
 mod shedlock;
 
+pub use connection::{ConnectionProfile, ConnectionSpec};
 pub use lookup::RuleViolation;
 pub use set_nx::SET_NX;
 pub use settings::Relation;
@@ -71,8 +73,8 @@ impl LibrarySpec {
     }
 
     /// Returns the timing options in the library's public API that the model cannot vary. It
-    /// assumes their values in the example client, or else their defaults. Every other timing
-    /// option is one of the [`fields`](Self::fields).
+    /// assumes their defaults. Every other timing option is one of the [`fields`](Self::fields), or a
+    /// setting of the [`connection`](Self::connection).
     pub fn unmodeled_options(&self) -> &'static [&'static str] {
         match self.id {
             LibraryId::ClientGo => client_go::UNMODELED_OPTIONS,

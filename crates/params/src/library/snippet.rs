@@ -4,9 +4,9 @@
 use locksim_model::Duration;
 
 use crate::library::{ExampleClient, Field, LibrarySpec, Unit, Variant};
-use crate::{Key, Params, Query, schema};
+use crate::{CONNECTION_KEYS, Key, Params, Query, schema};
 
-/// The highest latency for which code is shown. The example clients time out after 0.5 s, so they
+/// The highest latency for which code is shown. The tuned example clients time out after 0.5 s, so they
 /// would not work on a much slower network.
 const MAX_LATENCY: Duration = Duration::from_millis(200);
 
@@ -60,12 +60,21 @@ impl Params {
         })
     }
 
+    /// Returns whether each connection setting has its default or its tuned value.
+    fn has_example_connection(&self) -> bool {
+        CONNECTION_KEYS.iter().all(|key| {
+            let value = self.effective_connection().get(key);
+            value == self.connection_defaults().get(key)
+                || value == self.tuned_connection().get(key)
+        })
+    }
+
     fn matching_variant(
         &self,
     ) -> Option<(&'static LibrarySpec, &'static ExampleClient, &'static Variant)> {
         let library = self.library()?;
         let example = library.example_client()?;
-        if self.latency + self.jitter > MAX_LATENCY {
+        if self.latency + self.jitter > MAX_LATENCY || !self.has_example_connection() {
             return None;
         }
 
@@ -99,7 +108,13 @@ impl LibrarySpec {
     pub fn render_example(&self, example: &ExampleClient, params: &Params) -> String {
         // The job period is not a setting of any lock library, but of the scheduler.
         const PERIOD: Field = Field::new("period", &schema::EVERY, Unit::Iso8601);
-        self.fields.iter().chain([&PERIOD]).fold(example.template.into(), |text, field| {
+        let connection = params.connection.or(params.connection_defaults());
+        let is_tuned = |name: &str| {
+            let mut keys = CONNECTION_KEYS.iter().filter(|key| key.name == name);
+            keys.any(|key| connection.get(key) == self.connection.tuned.get(key))
+        };
+        let source = select_branches(example.template, is_tuned);
+        self.fields.iter().chain([&PERIOD]).fold(source, |text, field| {
             text.replace(&placeholder(field.key), &field.expression(params))
         })
     }
@@ -130,14 +145,37 @@ fn placeholder(key: &Key) -> String {
     format!("__{}__", key.name.replace('-', "").to_ascii_uppercase())
 }
 
+/// Returns the text of a line comment, or an empty string for any other line.
+fn comment_text(line: &str) -> &str {
+    let comment = line.trim().strip_prefix(['#', '/']).unwrap_or_default();
+    comment.trim_start_matches(['/', ' '])
+}
+
+/// Resolves the comments `if tuned: KEY …`, `else` and `endif` in `text`. They cannot be nested.
+fn select_branches(text: &str, is_tuned: impl Fn(&str) -> bool) -> String {
+    let mut selected = String::new();
+    let mut is_used = true;
+    for line in text.split_inclusive('\n') {
+        match comment_text(line) {
+            "else" => is_used = !is_used,
+            "endif" => is_used = true,
+            comment if let Some(keys) = comment.strip_prefix("if tuned: ") => {
+                is_used = keys.split(' ').any(&is_tuned);
+            }
+            _ if is_used => selected.push_str(line),
+            _ => {}
+        }
+    }
+    selected
+}
+
 /// Returns the lines of `text` between the comments `region: <name>` and `endregion`, with their
 /// common indentation removed. Several regions with the same name are joined.
 fn extract_regions(text: &str, name: &str) -> String {
     let mut lines = Vec::new();
     let mut is_inside = false;
     for line in text.lines() {
-        let comment = line.trim_start().strip_prefix(['#', '/']).unwrap_or_default();
-        let comment = comment.trim_start_matches(['/', ' ']);
+        let comment = comment_text(line);
         if comment == "endregion" {
             is_inside = false;
         } else if let Some(names) = comment.strip_prefix("region: ") {
@@ -156,6 +194,14 @@ fn extract_regions(text: &str, name: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_the_branch_for_the_setting_remains() {
+        let text =
+            "a\n  // if tuned: one\nb\n  // else\nc\n  // endif\n# if tuned: two\nd\n# endif\ne\n";
+        assert_eq!(select_branches(text, |key| key == "one"), "a\nb\ne\n");
+        assert_eq!(select_branches(text, |key| key == "two"), "a\nc\nd\ne\n");
+    }
 
     #[test]
     fn named_regions_are_joined_without_markers_or_indent() {

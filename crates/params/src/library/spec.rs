@@ -2,6 +2,7 @@
 
 use locksim_model::{ServiceKind, Setup};
 
+use super::connection::ConnectionSpec;
 use super::settings::Rule;
 use crate::keyword_enum;
 use crate::library_id::LibraryId;
@@ -32,6 +33,8 @@ pub struct LibrarySpec {
     pub(super) defaults: &'static [(&'static Key, &'static str)],
     /// Configures a setup to behave like this library, using the settings in the parameters.
     pub(super) configure: fn(&Params, &mut Setup),
+    /// The library's connection to the service.
+    pub connection: ConnectionSpec,
     /// Returns the validation rules for the library's settings, in the order in which the library
     /// checks them.
     pub(super) rules: fn(&Params) -> Vec<Rule>,
@@ -266,7 +269,8 @@ pub struct ExampleClient {
     /// The name of the file that contains the excerpts and the placeholders.
     pub file: &'static str,
     /// The contents of `file`. Each excerpt is enclosed in the comments `region: NAME …` and
-    /// `endregion`.
+    /// `endregion`. The lines between the comments `if tuned: KEY …` and `else` or `endif` are used
+    /// only if one of those connection settings has its tuned value.
     pub template: &'static str,
     /// The combinations of settings that the harness runs. The page shows code only for these.
     pub variants: &'static [Variant],

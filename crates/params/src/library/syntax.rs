@@ -18,10 +18,6 @@ keyword_enum! {
         ErrorPolicy = "error-policy",
         /// A ShedLock provider for a store other than a SQL database.
         Provider = "provider",
-        /// A client-go lock whose requests may have another timeout than half of `RenewDeadline`.
-        OwnClient = "own-client",
-        /// Request timeouts or retries other than those of the example client.
-        Timeouts = "timeouts",
         /// A redsync option that changes when a renewal succeeds.
         RenewalOptions = "renewal-options",
         /// A renewal that adds to the remaining lease, instead of starting a new one.
@@ -76,6 +72,11 @@ pub struct ConfigSyntax {
     pub switches: &'static [&'static str],
     /// The calls that create a client. With several, the text does not show which one a lock uses.
     pub clients: &'static [&'static str],
+    /// The calls that create a connection to the service. Without one, its settings are guesses, and with
+    /// several, the text does not show to which one an option belongs.
+    pub connections: &'static [&'static str],
+    /// How to give each setting of the connection its tuned value.
+    pub tuning: &'static [(&'static Key, &'static str)],
     /// The names of the options that change how all locks of an application behave, and that are
     /// usually in another file than those locks.
     pub providers: &'static [&'static str],
@@ -124,6 +125,8 @@ impl ConfigSyntax {
             locks: &[],
             switches: &[],
             clients: &[],
+            connections: &[],
+            tuning: &[],
             providers: &[],
             default_provider: &[],
             blocking_calls: &[],
@@ -229,8 +232,14 @@ pub struct OptionSyntax {
     pub if_zero: Option<&'static str>,
     /// The duration in seconds below which the library cannot work, and what such a value adds.
     pub if_below: Option<(f64, Unmodeled)>,
-    /// A setting that cancels the option if it has the same name or value.
-    pub unless_same_as: Option<&'static Key>,
+    /// The URL value that zero stands for, if it turns the option off or selects its default.
+    pub zero_keyword: Option<&'static str>,
+    /// How the setting follows from the option's value, unless the two are the same.
+    pub derivation: Option<Derivation>,
+    /// A setting, and the URL value of the option if it has the same name or value as that setting.
+    pub if_same_as: Option<(&'static Key, &'static str)>,
+    /// Evidence without which the option belongs to something else. Empty if its name is distinctive.
+    pub requires: &'static [&'static str],
     /// Evidence that cancels the option.
     pub unless: &'static [&'static str],
     /// The names of the options that decide the setting instead, if the same lock has one of them.
@@ -259,6 +268,16 @@ impl OptionSyntax {
         OptionSyntax { key: Some(key), ..OptionSyntax::unmodeled(name, value, sites) }
     }
 
+    /// Describes an option of the connection, which all locks in the text share.
+    pub(super) const fn of_connection(
+        name: &'static str,
+        key: &'static Key,
+        value: ValueSyntax,
+        sites: &'static [Site],
+    ) -> OptionSyntax {
+        OptionSyntax::new(name, key, value, sites).reaching(Reach::AllLocks)
+    }
+
     pub(super) const fn unmodeled(
         name: &'static str,
         value: ValueSyntax,
@@ -275,7 +294,10 @@ impl OptionSyntax {
             if_unset: None,
             if_zero: None,
             if_below: None,
-            unless_same_as: None,
+            zero_keyword: None,
+            derivation: None,
+            if_same_as: None,
+            requires: &[],
             unless: &[],
             yields_to: &[],
             is_editable: |_| true,
@@ -294,9 +316,44 @@ impl OptionSyntax {
         OptionSyntax { if_zero: Some(value), ..self }
     }
 
+    pub(super) const fn zero_selects(self, keyword: &'static str) -> OptionSyntax {
+        OptionSyntax { zero_keyword: Some(keyword), ..self }
+    }
+
+    pub(super) const fn derived(self, derivation: Derivation) -> OptionSyntax {
+        OptionSyntax { derivation: Some(derivation), ..self }
+    }
+
+    pub(super) const fn requiring(self, evidence: &'static [&'static str]) -> OptionSyntax {
+        OptionSyntax { requires: evidence, ..self }
+    }
+
     pub(super) const fn unset_means(self, key: &'static Key, value: &'static str) -> OptionSyntax {
         OptionSyntax { if_unset: Some((key, value)), ..self }
     }
+}
+
+/// How a setting follows from the value of an option. Durations are in seconds.
+#[derive(Clone, Copy, Debug)]
+pub enum Derivation {
+    /// The setting is a multiple of the value.
+    Scaled {
+        /// The factor.
+        factor: f64,
+        /// The least result.
+        min: f64,
+    },
+    /// The setting is the sum of the value and that of another option.
+    Sum {
+        /// The least value that the library uses for this option.
+        min: f64,
+        /// The name of the other option.
+        other: &'static str,
+        /// The value of the other option if it is missing or zero.
+        default: f64,
+    },
+    /// Any value but zero also depends on something that is not read.
+    ZeroOnly,
 }
 
 /// A place in which an option can be written. A call is named as in [`LockSyntax::call`].
@@ -389,8 +446,8 @@ pub enum ValueSyntax {
     SpringDuration,
     /// A cron expression, which stands for the shortest gap between its runs.
     Cron,
-    /// A number of attempts.
-    Attempts,
+    /// A number that the setting has as it is, such as that of the attempts.
+    Count,
     /// A number of retries, which excludes the first attempt.
     Retries,
     /// An array, which stands for its length.

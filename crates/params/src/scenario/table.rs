@@ -206,7 +206,7 @@ const OUTAGE: ScenarioSpec = ScenarioSpec {
     },
     pause: Some(PauseMeaning::Outage),
     keys: |params| match params.outage_mode {
-        OutageMode::Hang | OutageMode::Refuse => vec![&schema::OUTAGE_MODE],
+        OutageMode::Hang | OutageMode::Refuse | OutageMode::Drop => vec![&schema::OUTAGE_MODE],
         OutageMode::LoseState => vec![&schema::OUTAGE_MODE, &schema::RESTART],
     },
     menus: &[

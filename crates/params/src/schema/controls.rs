@@ -2,6 +2,7 @@
 //! `controls=lease,pause`.
 
 use super::{KEYS, Key};
+use crate::CONNECTION_KEYS;
 use crate::alias::Scope;
 
 /// The names of the controls that do not correspond to a URL parameter.
@@ -29,9 +30,13 @@ struct ControlSet {
 }
 
 /// Returns the names of all controls: first the URL parameters that have a control, then
-/// [`EXTRA_CONTROLS`].
+/// [`EXTRA_CONTROLS`]. Those of the connection are only in the options panel.
 pub fn names() -> impl Iterator<Item = &'static str> {
-    let keys = KEYS.iter().copied().filter(|key| key.has_control()).map(|key: &Key| key.name);
+    let keys = KEYS
+        .iter()
+        .copied()
+        .filter(|key| key.has_control() && !CONNECTION_KEYS.contains(key))
+        .map(|key: &Key| key.name);
     keys.chain(EXTRA_CONTROLS)
 }
 

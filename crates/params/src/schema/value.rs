@@ -101,14 +101,14 @@ pub enum ValueKind {
     Choice(&'static [&'static str]),
     /// A duration, written in seconds or with a unit.
     Seconds(RangeInclusive<Duration>),
-    /// A duration as in [`ValueKind::Seconds`], or the given keyword.
-    SecondsOr(RangeInclusive<Duration>, &'static str),
+    /// A duration as in [`ValueKind::Seconds`], or one of the given keywords.
+    SecondsOr(RangeInclusive<Duration>, &'static [&'static str]),
     /// A duration, written in milliseconds or with a unit.
     Millis(RangeInclusive<Duration>),
     /// An integer.
     Integer(RangeInclusive<u32>),
-    /// An integer, or the given keyword.
-    IntegerOr(RangeInclusive<u32>, &'static str),
+    /// An integer, or one of the given keywords.
+    IntegerOr(RangeInclusive<u32>, &'static [&'static str]),
     /// `on` or `off`. `1`, `true`, `0` and `false` are also accepted.
     Switch,
     /// A list of faults.
@@ -150,8 +150,9 @@ impl ValueKind {
                 .iter()
                 .find(|keyword| **keyword == text)
                 .map(|keyword| Value::Keyword(keyword)),
-            ValueKind::SecondsOr(_, keyword) | ValueKind::IntegerOr(_, keyword)
-                if Scope::Value.canonical(text) == *keyword =>
+            ValueKind::SecondsOr(_, keywords) | ValueKind::IntegerOr(_, keywords)
+                if let Some(keyword) =
+                    keywords.iter().find(|keyword| Scope::Value.canonical(text) == **keyword) =>
             {
                 Some(Value::Keyword(keyword))
             }
@@ -301,8 +302,8 @@ impl ValueKind {
                 _ => keywords.concat(),
             },
             ValueKind::Seconds(_) => format!("{} (in seconds, or with the unit ms, s, m or h)", self.range_text()),
-            ValueKind::IntegerOr(_, keyword) => format!("{keyword}, or an integer from {}", self.range_text()),
-            ValueKind::SecondsOr(range, keyword) => format!("{keyword}, or {}", ValueKind::Seconds(range.clone()).describe_allowed()),
+            ValueKind::IntegerOr(_, keywords) => format!("{}, or an integer from {}", keywords.join(", "), self.range_text()),
+            ValueKind::SecondsOr(range, keywords) => format!("{}, or {}", keywords.join(", "), ValueKind::Seconds(range.clone()).describe_allowed()),
             ValueKind::Millis(_) => format!("{} (in milliseconds, or with the unit ms, s, m or h)", self.range_text()),
             ValueKind::Integer(_) => format!("an integer from {}", self.range_text()),
             ValueKind::Switch => "on or off".into(),

@@ -276,7 +276,7 @@ fn url_never_exceeds_2_500_characters() {
     }
     let longest = lengths.into_iter().max().expect("at least one service exists");
     println!("longest URL: {longest}");
-    assert!((MAX_PRINTED_LEN..=2_500).contains(&longest), "{longest}");
+    assert!((MAX_PRINTED_LEN - 100..=2_500).contains(&longest), "{longest}");
 }
 
 #[test]

@@ -1,8 +1,8 @@
 //! Library defaults and settings in a query.
 
-use locksim_model::{ClientSetup, Outcome, Setup};
+use locksim_model::{Backoff, ClientSetup, Outcome, Setup};
 use locksim_params::library::{LibraryId, LibrarySpec};
-use locksim_params::{KEYS, Keyword, Params, Query, swap_runs};
+use locksim_params::{KEYS, Keyword, Params, Query, ServiceOption, swap_runs};
 use locksim_test_support::{any_setups, parse_query, sample, sweep};
 
 #[test]
@@ -135,7 +135,11 @@ fn library_keeps_every_stated_value_of_a_run() {
         let adjusted = run.params().adjusted().resolve();
         let (own, stated) = (*run.setup(), adjusted.setup_without_library());
         let Setup { client_rules, connection, renewal_abort, .. } = own;
-        let expected = Setup { client_rules, connection, renewal_abort, ..stated }
+        // The library’s connection decides whether there is a backoff to choose the worst case of.
+        let has_worst_backoff =
+            params.worst_backoff && run.params().has_option(ServiceOption::WorstBackoff);
+        let backoff = if has_worst_backoff { Backoff::Longest } else { Backoff::Seeded };
+        let expected = Setup { client_rules, connection, renewal_abort, backoff, ..stated }
             .map_clients(|id, client| ClientSetup { abort: own.clients[id].abort, ..client });
         assert_eq!(own, expected, "{}", run.print());
     }

@@ -71,6 +71,9 @@ const V1_URLS: &[&str] = &[
     "library=redis-py&workload=cron&lease=5&max-wait=2&scenario=normal",
     "library=node-redlock&renew=on&renew-threshold=3",
     "library=client-go&manager=on",
+    "library=client-go&scenario=outage&outage-mode=drop&pause=3&request-timeout=half&silence-timeout=0",
+    "workload=leader&lease=60&scenario=custom&reconnect=0.2&faults=drop:service:7:30",
+    "library=redis-py&lease=9&renew=on&work=20&request-retries=0&renew-retry=next&scenario=outage",
 ];
 
 /// Describes what a URL means: the parameters that differ from their defaults, and the outcome of

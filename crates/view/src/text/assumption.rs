@@ -3,7 +3,7 @@
 use locksim_analysis::assumption::{Assumption, Condition};
 use locksim_params::library::LibraryId;
 
-use super::phrases::{format_approx, format_duration};
+use super::phrases::format_duration;
 use super::services::{CONSUL_LOCK_CAVEAT, service_text};
 
 /// The warning that a fault of Patroni does not stop its database.
@@ -116,25 +116,15 @@ fn wording(assumption: Assumption) -> String {
 
 fn condition_wording(condition: Condition) -> String {
     match condition {
-        Condition::CappedBackoff => "you cap gRPC’s reconnect backoff at 0.2 s (by default, it grows to 2 min).",
-        Condition::NewSession => "each lock gets a new session (goroutines that share one do not exclude each other).",
-        Condition::HalfDeadlineTimeout => "requests time out after half of RenewDeadline (as with controller-runtime, or if you pass it to NewFromKubeconfig).",
         Condition::SessionBound(granted) => return ["the server grants a session timeout of ", &format_duration(granted), " (by default, it allows 2 to 20 ticks)."].concat(),
-        Condition::OwnRenewal(interval) => return ["your code resets the lease every ", &format_approx(interval), "."].concat(),
-        Condition::OwnRenewalRetry => "you give Redis requests a timeout of 0.5 s and repeat a failed renewal just as often.",
-        Condition::FastReconnect => "you make ioredis time out after 0.5 s and reconnect after 0.1 s (commandTimeout, socketTimeout, retryStrategy).",
         Condition::FirstAttempt => "using() acquires the lock on its first attempt (retries use up the duration).",
-        Condition::KeepsLocks => "the service does not restart or fail over, which can lose the lock however brief it is.",
         Condition::IdleConnection(service) => service_text(service).connection().idle_check_condition,
-        Condition::OneEndpoint => "Patroni reaches etcd through one proxy (with a list of members, its last attempt can come sooner).",
         Condition::StopsAtExpiry => "your code stops working if renewals fail for a full lease period.",
         Condition::StopsOnLoss => "your code stops working as soon as it learns that the lock is lost.",
         Condition::AgentStaysUp => "the holder’s Consul agent stays up and reachable (otherwise, its session ends within seconds, whatever the TTL).",
         Condition::DedicatedConnection => "the holder does not return its connection to a pool, and no idle timeout closes it.",
         Condition::RunningStandby => "a standby replica is running on another node (Kubebuilder generates only one).",
-        Condition::NewConnection => "a retry uses a new connection (by default, client-go keeps a silent HTTP/2 connection for 45 s).",
         Condition::EligibleReplica => "the whole host fails, and a replica may be promoted (check maximum_lag_on_failover, nofailover and synchronous_mode).",
-        Condition::ResponsiveMember => "the client’s etcd member does not hang with its connection open (by default, renewals would not move to another member).",
         Condition::NoEviction => "Redis does not evict the key (check maxmemory-policy, because ElastiCache and Azure come with volatile-lru).",
         Condition::FreeSchedulerThread => "a scheduler thread is free when the job is due (by default, all scheduled methods in Spring share one).",
         Condition::SingleAttempt(library) => return ["a job makes only one attempt", single_attempt_hint(library), "."].concat(),

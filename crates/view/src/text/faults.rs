@@ -40,6 +40,9 @@ pub fn fault_names(kind: FaultKind) -> FaultNames {
         FaultKind::RefusingOutage => {
             ("an outage in which requests are refused", Some("The service stops refusing requests"))
         }
+        FaultKind::DroppingOutage => {
+            ("an outage that leaves connections silent", Some("New connections work again"))
+        }
         FaultKind::StateLossOutage => {
             ("a restart of all lock servers", Some("All servers are down"))
         }
@@ -63,6 +66,7 @@ pub(super) fn fault_noun(kind: FaultKind) -> &'static str {
         FaultKind::Restart
         | FaultKind::Outage
         | FaultKind::RefusingOutage
+        | FaultKind::DroppingOutage
         | FaultKind::StateLossOutage => "outage",
         FaultKind::Crash
         | FaultKind::ClockJump
@@ -156,6 +160,7 @@ pub(super) fn fault_clause_with(fault: &Fault, setup: &Setup, service: &str) -> 
         }
         FaultKind::Outage => format!("{subject} is down{duration}"),
         FaultKind::RefusingOutage => format!("{subject} refuses requests{duration}"),
+        FaultKind::DroppingOutage => format!("{subject} goes silent{duration}"),
         FaultKind::StateLossOutage => format!("{subject} restarts and is down{duration}"),
         FaultKind::ReleaseFailure => format!("{subject}’s releases fail{duration}"),
         FaultKind::Hang => format!("{subject}’s work hangs{duration}"),
@@ -189,6 +194,7 @@ pub fn fault_option_label(fault: &Fault) -> String {
         FaultKind::SplitBrain => "stays on the old primary after failover".into(),
         FaultKind::Outage => "is down, and requests hang".into(),
         FaultKind::RefusingOutage => "is down and refuses requests".into(),
+        FaultKind::DroppingOutage => "is down, and connections go silent".into(),
         FaultKind::StateLossOutage => "restarts (all servers)".into(),
         FaultKind::ReleaseFailure => "fails to release the lock".into(),
         FaultKind::Hang => "hangs during its work".into(),

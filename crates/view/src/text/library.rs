@@ -101,6 +101,7 @@ pub fn message_trigger(fault: Option<FaultKind>) -> &'static str {
         Some(FaultKind::Crash | FaultKind::Shutdown) => "after the holder exited",
         Some(FaultKind::Outage) => "when requests hung",
         Some(FaultKind::RefusingOutage) => "when requests were refused",
+        Some(FaultKind::DroppingOutage) => "when connections went silent",
         Some(FaultKind::StateLossOutage | FaultKind::Restart) => "after a server restart",
         Some(FaultKind::Partition) => "during a network partition",
         Some(FaultKind::Delay) => "after a delayed message",

@@ -1,6 +1,7 @@
 //! Text for the table of limits: pause tolerance, outage tolerance, failover time and data loss.
 
-use locksim_model::limits::{DataLoss, Limit, LimitValue, Limits, OutageLimit};
+use locksim_analysis::sort::CompactSort as _;
+use locksim_model::limits::{DataLoss, LimitValue, Limits};
 use locksim_model::{Duration, OutageMode, ServiceKind, Setup, StorageCheckKind};
 
 use super::names::nowrap_duration;
@@ -22,8 +23,8 @@ pub struct LimitRow {
     pub witness: Option<Setup>,
 }
 
-fn format_limit(limit: Limit, unbounded: &str, round: fn(Duration) -> Duration) -> String {
-    match limit.duration {
+fn format_limit(limit: LimitValue, unbounded: &str, round: fn(Duration) -> Duration) -> String {
+    match limit {
         LimitValue::Finite(duration) => format_exact_nowrap(round(duration)),
         LimitValue::Unbounded => unbounded.into(),
         LimitValue::Impossible => "none".into(),
@@ -36,8 +37,38 @@ pub fn outage_condition(mode: OutageMode) -> &'static str {
     match mode {
         OutageMode::Hang => "if requests hang",
         OutageMode::Refuse => "if requests are refused",
+        OutageMode::Drop => "if connections go silent",
         OutageMode::LoseState => "if the service restarts",
     }
+}
+
+/// Lists the tolerance for each form of outage, starting with the lowest, as in "none if connections go
+/// silent, and 5 s otherwise". Returns `None` if they are all the same.
+pub fn describe_outage_forms(
+    limits: impl IntoIterator<Item = (OutageMode, LimitValue)>,
+) -> Option<String> {
+    let mut limits: Vec<(OutageMode, LimitValue)> = limits.into_iter().collect();
+    limits.compact_sort_by_key(|(_, limit)| *limit);
+    let format = |limit: LimitValue| match limit {
+        LimitValue::Finite(duration) if round_down(duration).is_zero() => "none".into(),
+        _ => format_limit(limit, "unlimited", round_down),
+    };
+
+    let groups: Vec<&[(OutageMode, LimitValue)]> =
+        limits.chunk_by(|one, other| format(one.1) == format(other.1)).collect();
+    let [rest @ .., last] = &groups[..] else { return None };
+    if rest.is_empty() {
+        return None;
+    }
+
+    let describe = |group: &[(OutageMode, LimitValue)]| {
+        let conditions: Vec<&str> = group.iter().map(|(mode, _)| outage_condition(*mode)).collect();
+        format!("{} {}", format(group[0].1), conditions.join(" or ").replace(" or if ", " or "))
+    };
+    let rest: Vec<String> = rest.iter().copied().map(describe).collect();
+    let last =
+        if last.len() > 1 { format!("{} otherwise", format(last[0].1)) } else { describe(last) };
+    Some(format!("{}, and {last}", rest.join(", ")))
 }
 
 /// Returns the precision to which a limit is rounded: 0.1 s, 1 s or 1 min, depending on its size.
@@ -84,16 +115,12 @@ pub fn caveats(lock: &Setup) -> impl Iterator<Item = &'static str> {
 
 /// Returns the table of limits for a lock.
 pub fn limit_rows(limits: &Limits, lock: &Setup) -> [LimitRow; 4] {
-    let OutageLimit { mode, limit: outage } = limits.worst_outage();
-    let worst_mode = match outage.duration {
-        LimitValue::Finite(_) | LimitValue::Impossible
-            if limits.outages.iter().any(|other| other.limit.duration != outage.duration) =>
-        {
-            format!(", {}", outage_condition(mode))
-        }
-        LimitValue::Finite(_) => ", for any outage type".into(),
-        LimitValue::Impossible | LimitValue::Unknown | LimitValue::Unbounded => String::new(),
-    };
+    let outage = limits.worst_outage().limit;
+    let forms = limits.outages.iter().map(|outage| (outage.mode, outage.limit.duration));
+    let outages = describe_outage_forms(forms).unwrap_or_else(|| {
+        let scope = if outage.duration.finite().is_some() { ", for any outage type" } else { "" };
+        format_limit(outage.duration, "unlimited", round_down) + scope
+    });
     let loss = match limits.loss {
         DataLoss::Found(_) => "Yes",
         DataLoss::RuledOut => "No",
@@ -102,17 +129,13 @@ pub fn limit_rows(limits: &Limits, lock: &Setup) -> [LimitRow; 4] {
     [
         LimitRow {
             question: "Pause tolerance",
-            answer: format_limit(limits.pause, "unlimited", round_down),
+            answer: format_limit(limits.pause.duration, "unlimited", round_down),
             witness: Some(limits.pause.witness),
         },
-        LimitRow {
-            question: "Outage tolerance",
-            answer: format_limit(outage, "unlimited", round_down) + &worst_mode,
-            witness: Some(outage.witness),
-        },
+        LimitRow { question: "Outage tolerance", answer: outages, witness: Some(outage.witness) },
         LimitRow {
             question: "Failover time after a crash",
-            answer: format_limit(limits.failover, "unbounded", round_up),
+            answer: format_limit(limits.failover.duration, "unbounded", round_up),
             witness: Some(limits.failover.witness),
         },
         LimitRow {

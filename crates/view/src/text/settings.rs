@@ -7,8 +7,9 @@ use locksim_model::{
 };
 use locksim_params::schema::name;
 use locksim_params::{
-    ClientABehavior, ClockAdjustment, Key, Keyword, PoolMode, RenewalChoice, Resolved, RestartMode,
-    Scenario, SequencerCheck, ShutdownMode, TokenSource, Value, faults,
+    CONNECTION_KEYS, ClientABehavior, ClockAdjustment, Key, Keyword, Params, PoolMode, RenewRetry,
+    RenewalChoice, Resolved, RestartMode, Scenario, SequencerCheck, ShutdownMode, TokenSource,
+    Value, faults,
 };
 
 use super::faults::start_clause;
@@ -65,6 +66,7 @@ pub fn describe_setting(key: &Key, run: &Resolved) -> String {
         name::OUTAGE_MODE => match params.outage_mode {
             OutageMode::Hang => "Requests hang during the outage",
             OutageMode::Refuse => "Requests fail immediately during the outage",
+            OutageMode::Drop => "Connections go silent in the outage",
             OutageMode::LoseState => "The service loses any state it had not persisted",
         },
         name::UNLOCK => "Clients release the lock before committing",
@@ -123,6 +125,7 @@ pub fn describe_setting(key: &Key, run: &Resolved) -> String {
         name::TICK => return format!("ZooKeeper’s tick is {value}"),
         name::LOCK_DELAY => return format!("The lock-delay is {value}"),
         name::WATCH_RETRY => return format!("Holders retry a failed watch for {value}"),
+        _ if CONNECTION_KEYS.contains(&key) => return describe_connection(key, params, &value),
         name::EVERY => return format!("The job is due every {value}"),
         name::KEEPALIVE => return format!("An unresponsive host is dropped after {value}"),
         name::LAG => return format!("The replica lags by {value}"),
@@ -130,6 +133,37 @@ pub fn describe_setting(key: &Key, run: &Resolved) -> String {
         // The label of an on/off setting is already a complete sentence.
         _ if matches!(run.params().get(key), Value::Switch(_)) => key.label.unwrap_or(key.name),
         _ => return format!("{} {value}", key.label.unwrap_or(key.name)),
+    };
+    fixed.into()
+}
+
+/// Describes a setting of the connection, whose formatted value is `value`.
+fn describe_connection(key: &Key, params: &Params, value: &str) -> String {
+    let fixed = match (key.name, params.explicit_value(key)) {
+        (name::REQUEST_TIMEOUT, Value::Keyword("half")) => {
+            "Requests time out after half of the renewal deadline"
+        }
+        (name::REQUEST_TIMEOUT, Value::Keyword(_)) => "Requests never time out",
+        (name::REQUEST_TIMEOUT, _) => return format!("Requests time out after {value}"),
+        (name::SILENCE_TIMEOUT, Value::Keyword(_)) => "Clients never replace a silent connection",
+        (name::SILENCE_TIMEOUT, Value::Duration(time)) if time.is_zero() => {
+            "Clients replace a silent connection at once"
+        }
+        (name::SILENCE_TIMEOUT, _) => {
+            return format!("Clients replace a silent connection after {value}");
+        }
+        (name::RECONNECT, _) => return format!("The reconnect backoff grows to {value}"),
+        (name::REQUEST_RETRIES, Value::Number(0)) => "Clients do not resend a failed request",
+        (name::REQUEST_RETRIES, Value::Number(1)) => "Clients resend a failed request once",
+        (name::REQUEST_RETRIES, Value::Number(_)) => {
+            return format!("Clients resend a failed request {value} times");
+        }
+        (name::REQUEST_RETRIES, _) => "Clients keep resending a failed request",
+        _ => match params.connection.or(params.connection_defaults()).renew_retry {
+            Some(RenewRetry::Never) | None => "Holders never retry a failed renewal",
+            Some(RenewRetry::Next) => "Holders retry a failed renewal after one interval",
+            Some(RenewRetry::Prompt) => "Holders retry a failed renewal at once",
+        },
     };
     fixed.into()
 }
@@ -154,7 +188,14 @@ fn find_choice_label(key: &str, keyword: &str) -> Option<&'static str> {
         name::OUTAGE_MODE => match OutageMode::from_keyword(keyword)? {
             OutageMode::Hang => "Requests hang",
             OutageMode::Refuse => "Requests are refused",
+            OutageMode::Drop => "Connections go silent",
             OutageMode::LoseState => "It restarts and loses unpersisted state",
+        },
+        name::RENEW_RETRY => match RenewRetry::from_keyword(keyword) {
+            None => "Library default",
+            Some(RenewRetry::Never) => "Never",
+            Some(RenewRetry::Next) => "After one interval",
+            Some(RenewRetry::Prompt) => "At once",
         },
         name::WORKLOAD => workload_name(WorkloadKind::from_keyword(keyword)?),
         name::SCHEDULE => match JobTrigger::from_keyword(keyword)? {

@@ -128,6 +128,7 @@ pub fn scenario_clause(scenario: Scenario, run: &Resolved) -> String {
             let predicate = match params.outage_mode {
                 OutageMode::Hang => "is down",
                 OutageMode::Refuse => "refuses requests",
+                OutageMode::Drop => "goes silent",
                 OutageMode::LoseState => "restarts and is down",
             };
             return format!("{} {predicate}", second_mention(params.service));

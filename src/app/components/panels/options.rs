@@ -2,7 +2,7 @@
 
 use leptos::either::{Either, EitherOf3};
 use leptos::prelude::*;
-use locksim_params::{Key, ValueKind, changed_options, options, schema};
+use locksim_params::{CONNECTION_KEYS, Key, ValueKind, changed_options, options, schema};
 use locksim_view::diagram::Placement;
 use locksim_view::embed::inline_settings;
 use locksim_view::text::{renewal_description, service_name, settings};
@@ -13,7 +13,7 @@ use crate::app::controllers::navigator::Navigator;
 use crate::app::state::url::{Change, UrlState};
 
 /// The settings that are not specific to a service, grouped under headings.
-static GROUPS: [(&str, &[&Key]); 5] = [
+static GROUPS: [(&str, &[&Key]); 6] = [
     ("Storage", &[&schema::STORAGE, &schema::FENCE_READS]),
     (
         "Client behavior",
@@ -25,6 +25,7 @@ static GROUPS: [(&str, &[&Key]); 5] = [
     ),
     ("Contention", &[&schema::CLIENTS]),
     ("Network", &[&schema::OUTAGE_MODE, &schema::LATENCY, &schema::JITTER, &schema::SEED]),
+    ("Connection", &CONNECTION_KEYS),
 ];
 
 /// Resets the options to their defaults. The storage check stays, because it is a main setting.

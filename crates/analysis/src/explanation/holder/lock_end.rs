@@ -55,7 +55,9 @@ impl Holder<'_> {
                 match self.fault(id).fault.kind {
                     FaultKind::Restart if has_servers => key_loss(id),
                     FaultKind::Failover | FaultKind::SplitBrain => by(id, LockEnd::NotReplicated),
-                    FaultKind::RefusingOutage => by(id, LockEnd::ConnectionReset),
+                    FaultKind::RefusingOutage | FaultKind::DroppingOutage => {
+                        by(id, LockEnd::ConnectionReset)
+                    }
                     _ => by(id, LockEnd::NotPersisted),
                 }
             }
@@ -321,7 +323,10 @@ impl Holder<'_> {
         let kind = fault.fault.kind;
         let span = fault.span;
         let lasts_whole_lease = span.duration() >= self.run.setup().granted_lease();
-        if lasts_whole_lease || fault.topic.is_some() || is_unnoticed {
+        let disconnection = self.run.disconnection_at(self.client, period.until);
+        if let Some(cause) = disconnection {
+            ExpiryCause::StillDisconnected(cause)
+        } else if lasts_whole_lease || fault.topic.is_some() || is_unnoticed {
             ExpiryCause::Silenced(kind)
         } else if span.contains(period.until) {
             ExpiryCause::Remainder(kind, period.until.since(span.from))

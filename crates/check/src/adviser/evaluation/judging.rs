@@ -1,7 +1,8 @@
 //! Derives the status of each requirement from its measurement, and the lock's status from those.
 
 use locksim_model::limits::LimitValue;
-use locksim_params::{Key, Value, schema};
+use locksim_model::{Duration, OutageMode};
+use locksim_params::{CONNECTION_KEYS, Key, Value, schema};
 
 use super::Evaluation;
 use crate::adviser::coverage::UncheckedReason;
@@ -136,10 +137,16 @@ impl Evaluation {
             let is_renewed_lease =
                 is_renewed_work && [&schema::LEASE, &schema::RENEW_THRESHOLD].contains(key);
             self.depends_on(requirement, key)
+                && !CONNECTION_KEYS.contains(key)
                 && !is_renewed_lease
                 && self.fails_if_switched(requirement, key) != Some(false)
         };
-        self.provenance.guesses.keys().filter(matters).collect()
+        self.provenance
+            .guesses
+            .keys()
+            .filter(matters)
+            .chain(self.client_guesses(requirement))
+            .collect()
     }
 
     pub(super) fn guesses_if_missed(&self, requirement: Requirement) -> KeySet {
@@ -151,7 +158,14 @@ impl Evaluation {
                 self.fails_if_switched(requirement, key) != Some(true)
             }
         };
-        self.assumed_settings(requirement).filter(matters).collect()
+        // A silent connection that outlasts any usual lease leaves the other settings no say.
+        let is_silent_for_good = self.measurement(requirement).is_some_and(|measured| {
+            measured.outage_limits().any(|(mode, limit)| {
+                mode == OutageMode::Drop && limit == LimitValue::Finite(Duration::ZERO)
+            })
+        });
+        let assumed = self.assumed_settings(requirement).filter(matters);
+        assumed.filter(|key| !is_silent_for_good || CONNECTION_KEYS.contains(key)).collect()
     }
 
     /// Returns whether `requirement` is missed with the other value of `key`, if that is a switch.

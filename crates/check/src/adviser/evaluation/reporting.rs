@@ -113,10 +113,9 @@ impl Evaluation {
         if is_late {
             warnings.push(about(FindingId::LateStepDown, Requirement::Partition, required));
         }
-        let has_slow_release = is_in_time
-            && self.query.unmodeled.contains(Unmodeled::OwnClient)
-            && !outlasts_release(&lock);
-        if has_slow_release {
+        let is_timeout_open = self.query.lacks(&schema::REQUEST_TIMEOUT)
+            || (is_in_time && lock.with_real_connection() != lock);
+        if is_timeout_open && !outlasts_release(&lock) {
             warnings.push(Finding::new(FindingId::SlowRelease, None));
         }
 

@@ -13,6 +13,7 @@ use crate::time::{Duration, Time};
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum StepKind {
     FaultEnds,
+    Reconnects,
     LeaseCheck,
     Timer(Discriminant<Timer>),
     Request(Discriminant<Request>),
@@ -26,6 +27,7 @@ impl StepKind {
         let holder = Node::Client(A);
         match event {
             ScheduledEvent::FaultEnds(..) => Some(StepKind::FaultEnds),
+            ScheduledEvent::Reconnects(A) => Some(StepKind::Reconnects),
             ScheduledEvent::LeaseCheck(_, A) => Some(StepKind::LeaseCheck),
             ScheduledEvent::ClientTimer(A, timer) => Some(StepKind::Timer(discriminant(timer))),
             ScheduledEvent::MessageArrives(envelope)

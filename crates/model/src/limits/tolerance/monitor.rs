@@ -54,11 +54,11 @@ impl Observer for LeaseMonitor {
             EventKind::ReleaseDeferred { .. } => Some(Kept),
             // The work is complete, regardless of when the release gets through.
             EventKind::Releasing if self.is_outage => Some(Kept),
-            // A request that times out during a pause never makes the client a holder.
+            // A request that times out during the fault never makes the client a holder.
             EventKind::AcquireFailed { replies: 0, .. }
             | EventKind::JobSkipped { reason: SkipReason::ServiceUnavailable, .. }
             | EventKind::Aborted { reason: AbortReason::AttemptsExhausted }
-                if self.ignores_late_replies =>
+                if self.ignores_late_replies || self.is_outage =>
             {
                 Some(Kept)
             }

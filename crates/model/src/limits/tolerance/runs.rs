@@ -30,8 +30,9 @@ pub fn holder_runs(lock: &Setup, is_outage: bool) -> Vec<Setup> {
     let mut runs = Vec::new();
     for tenure in first_holders(lock, is_outage) {
         runs.extend(queue_positions(tenure, has_queue));
-        if has_queue && is_outage {
-            runs.extend(with_queue_wait_as_work(&tenure));
+        let may_wait = has_queue && is_outage && !tenure.workload.kind().repeats();
+        if may_wait || lock.client_rules.sessions().may_reuse_session {
+            runs.extend(with_session_age_as_work(&tenure));
         }
     }
     runs.dedup();
@@ -89,7 +90,12 @@ fn base_run(lock: &Setup, is_outage: bool) -> Setup {
     let has_queue = matches!(profile.protocol, Protocol::Sessions(_));
     // Chance decides when a holder reconnects its session, and whether a reply beats its deadline after
     // a pause.
-    if (profile.is_random && has_queue) || (profile.is_timed_by_waiters() && !is_outage) {
+    let is_random = if is_outage {
+        lock.client_connection().recovers_at_random()
+    } else {
+        profile.is_timed_by_waiters()
+    };
+    if is_random || (profile.is_random && has_queue) {
         run.backoff = Backoff::Longest;
     }
     run
@@ -143,16 +149,16 @@ fn with_immediate_release(run: &Setup, is_outage: bool) -> Option<Setup> {
     Some(Setup { workload: run.workload.without_min_hold(), ..*run })
 }
 
-/// Returns a run with extra work that stands in for time spent in the wait queue. A waiter also
-/// renews its session, so it can acquire the lock just before a renewal is due. An outage then
-/// begins when part of the lease has already elapsed.
-fn with_queue_wait_as_work(run: &Setup) -> Option<Setup> {
+/// Returns a run with extra work that stands in for the age of the holder's session. A session that has
+/// waited in the queue or has served an earlier lock can be about to renew when it acquires the lock.
+/// A fault then begins when part of the lease has already elapsed.
+fn with_session_age_as_work(run: &Setup) -> Option<Setup> {
     let work = run.clients[B].work;
-    // Longer work outlasts the lease by itself, wherever the outage begins.
-    let wait_matters = all_renew_until_release(run)
-        && !run.workload.kind().repeats()
+    // Longer work outlasts the lease by itself, wherever the fault begins.
+    let age_matters = all_renew_until_release(run)
+        && !run.workload.kind().is_leader()
         && work < longest_deadline(run);
-    if !wait_matters {
+    if !age_matters {
         return None;
     }
 

@@ -7,6 +7,7 @@ use super::monitor::{LeaseMonitor, LockFate};
 use super::probe::{OutOfSteps, spend, spend_step};
 use super::{Disruption, runs, scans};
 use crate::budget::StepBudget;
+use crate::fault::OutageMode;
 use crate::limits::worst_case::{A, MICROSECOND};
 use crate::node::Node;
 use crate::setup::Setup;
@@ -119,7 +120,10 @@ impl Tenure {
             None if monitor.has_lock => None,
             Some(LockFate::Lost) | None => Some(world.now()),
         };
-        if disruption.is_outage() {
+        // A transaction that hangs uses up the lease that it is about to grant.
+        let shortens_lease = disruption == Disruption::Outage(OutageMode::Hang)
+            && run.client_connection().transport.has_transactions();
+        if disruption.is_outage() && !shortens_lease {
             windows.retain(|window| window.has_lock);
         }
         Ok(Tenure { run: *run, windows, lost_at })

@@ -169,7 +169,7 @@ impl ConnectionLock {
             }
             (ConnectionState::Locking, Reply::Lost) => {
                 self.enter_state(ConnectionState::Reconnecting, now);
-                let backoff = self.options.connection.reconnect.draw(context.random);
+                let backoff = self.options.connection.reconnect.of_library().draw(context.random);
                 self.send_after(backoff, context);
                 None
             }

@@ -5,6 +5,7 @@
 //! client deletes its lock key on all servers and retries after a random delay. The same algorithm
 //! is used with a single server.
 
+use super::round::{Operation, Round, RoundTimer};
 use crate::clock::{ClientClock, LeaseDeadline};
 use crate::context::Context;
 use crate::counter::counters;
@@ -12,38 +13,12 @@ use crate::event::{AbortReason, EventKind, SkipReason};
 use crate::event_queue::Timer;
 use crate::fact::{AbandonReason, Fact};
 use crate::message::{Message, Reply, Request};
-use crate::node::{ClientId, LockValue, Node, Period, ServerId, Token};
-use crate::protocol::client_connection::{RenewalRetry, RequestErrorPolicy};
+use crate::node::{ClientId, LockValue, Node, Period, ServerId};
+use crate::protocol::client_connection::{RenewalRetry, RequestErrorPolicy, Transport};
 use crate::protocol::client_rules::CleanupPolicy;
-use crate::protocol::options::{LockEvent, LockOptions, RenewalDeadline, resend_interval};
+use crate::protocol::options::{LockEvent, LockOptions, RenewalDeadline};
 use crate::protocol::rules::KeyRules;
 use crate::time::{Duration, Time};
-
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-enum Operation {
-    Acquire,
-    Renew,
-    Release,
-}
-
-/// A round of requests: the same request, sent to all servers in parallel.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-struct Round {
-    operation: Operation,
-    sent_at: Time,
-    timeout_at: Time,
-    /// The servers that have replied, as a bit mask. `succeeded` and `failed` use the same layout.
-    replied: u8,
-    succeeded: u8,
-    /// The servers that returned an error. They do not count as having replied.
-    failed: u8,
-    /// The fencing token that the server issued with the grant.
-    token: Option<Token>,
-    /// The remaining TTL of the holder's key, if the client has subscribed to its release.
-    expires_in: Option<Duration>,
-}
-
-counters!(Round { sent_at, timeout_at });
 
 /// One client's state in the key protocol.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -158,8 +133,12 @@ impl KeyLock {
     /// Returns whether the connection of `message` is still open. A timeout closes it, unless it is
     /// long-lived.
     pub fn awaits(&self, message: &Message, now: Time) -> bool {
-        let timeout =
-            self.options.connection.silence_timeout.unwrap_or(self.options.request_timeout);
+        let connection = &self.options.connection;
+        let timeout = if connection.transport == Transport::LongLived {
+            connection.silence_timeout.unwrap_or(Duration::FOREVER)
+        } else {
+            self.options.request_timeout
+        };
         message.request_time().map_or(self.sleeps_until.is_some(), |sent_at| {
             now < sent_at + timeout || self.round.is_some_and(|round| round.sent_at == sent_at)
         })
@@ -230,8 +209,15 @@ impl KeyLock {
             Timer::RequestTimeout(sent_at) => {
                 let round = self
                     .round
-                    .filter(|round| round.sent_at == sent_at && round.timeout_at <= context.now)?;
-                self.finish_round(round, clock, context)
+                    .filter(|round| round.sent_at == sent_at && round.due_at <= context.now)?;
+                match round.timer {
+                    RoundTimer::Timeout if self.schedule_resend(round, context) => None,
+                    RoundTimer::Timeout => self.finish_round(round, clock, context),
+                    RoundTimer::Resend => {
+                        self.resend(round, context);
+                        None
+                    }
+                }
             }
             _ => None,
         }
@@ -248,12 +234,35 @@ impl KeyLock {
         if message == Message::PredecessorGone && self.sleeps_until.take().is_some() {
             self.acquire(context);
         }
-        let Message::Reply { reply, request_sent_at } = message else {
-            return None;
-        };
-        let round = self.round.as_mut().filter(|round| round.sent_at == request_sent_at)?;
+        match message {
+            Message::Reply { reply, request_sent_at } => {
+                self.round.filter(|round| round.sent_at == request_sent_at)?;
+                self.on_reply(from, reply, clock, context)
+            }
+            Message::ConnectionReplaced => {
+                let round = self.round.filter(|round| round.replied & 1 << from.index() == 0)?;
+                if self.options.connection.transport != Transport::LongLived {
+                    return self.on_reply(from, Reply::Unavailable, clock, context);
+                }
+                // The driver sends whatever was unanswered on its new connection.
+                self.send(round, [from], context);
+                None
+            }
+            _ => None,
+        }
+    }
+
+    /// Handles a server's reply to the current round.
+    fn on_reply(
+        &mut self,
+        from: ServerId,
+        reply: Reply,
+        clock: &ClientClock,
+        context: &mut Context,
+    ) -> Option<LockEvent> {
+        let round = self.round.as_mut()?;
         let library = self.options.client_rules.keys();
-        if library.ignores_late_replies && context.now > round.timeout_at {
+        if library.ignores_late_replies && context.now > round.due_at {
             return None;
         }
 
@@ -270,18 +279,48 @@ impl KeyLock {
                 round.expires_in = Some(expires_in)
             }
             (Operation::Acquire, Reply::Denied) | (Operation::Renew, Reply::Lost) => {}
-            // Errors are ignored during a release, which is retried only after it times out.
-            (Operation::Acquire | Operation::Renew, Reply::Unavailable) => round.failed |= bit,
+            (_, Reply::Unavailable) if round.timer == RoundTimer::Timeout => round.failed |= bit,
             _ => return None,
         }
         round.replied |= bit & !round.failed;
 
         let round = *round;
-        let all_responded = (round.replied | round.failed).count_ones() == u32::from(self.servers);
-        if all_responded || (!library.awaits_all_servers && self.is_majority(round.succeeded)) {
+        if !library.awaits_all_servers && self.is_majority(round.succeeded) {
             return self.finish_round(round, clock, context);
         }
-        None
+        if !round.has_all_responses(self.servers) || self.schedule_resend(round, context) {
+            return None;
+        }
+        // A release that fails is retried no sooner than one that times out promptly.
+        if round.operation == Operation::Release && round.failed != 0 {
+            let retry_at = (round.resent_at + self.options.resend_interval()).max(context.now);
+            if retry_at < round.due_at {
+                self.set_round(Round { due_at: retry_at, ..round }, context);
+            }
+            return None;
+        }
+        self.finish_round(round, clock, context)
+    }
+
+    /// Schedules a resend of `round`, and returns whether the client has one left.
+    fn schedule_resend(&mut self, round: Round, context: &mut Context) -> bool {
+        let policy = &self.options.connection.resends;
+        let Some(due_at) = round.resend_time(policy, self.servers, context.now, context.random)
+        else {
+            return false;
+        };
+        self.set_round(Round { timer: RoundTimer::Resend, due_at, ..round }, context);
+        true
+    }
+
+    fn resend(&mut self, mut round: Round, context: &mut Context) {
+        if round.operation == Operation::Release {
+            context.report(Fact::ReleaseRetried(self.id));
+        }
+        round.resend(context.now, self.request_timeout(round.operation));
+        self.set_round(round, context);
+        let is_unanswered = |server: &ServerId| round.replied & 1 << server.index() == 0;
+        self.send(round, ServerId::first(self.servers).filter(is_unanswered), context);
     }
 
     fn finish_round(
@@ -301,12 +340,12 @@ impl KeyLock {
         let checks_validity = self.options.client_rules.keys().checks_validity;
         match round.operation {
             Operation::Acquire if is_valid || (has_majority && !checks_validity) => {
-                self.on_lease_granted(round.sent_at, clock, context);
+                self.on_lease_granted(round, clock, context);
                 Some(LockEvent::Acquired { token: round.token, value: self.value, until })
             }
             Operation::Acquire => Some(self.on_acquire_failed(round, context)),
             Operation::Renew if is_valid => {
-                self.on_lease_granted(round.sent_at, clock, context);
+                self.on_lease_granted(round, clock, context);
                 Some(LockEvent::Renewed { until })
             }
             Operation::Renew => self.on_renewal_failed(round, clock, context),
@@ -338,12 +377,13 @@ impl KeyLock {
         let may_have_key =
             self.servers > 1 || (!all_replied && self.rules.releases_after_timeout) || grants > 0;
         if may_have_key && library.cleanup != CleanupPolicy::LeaveToExpire {
-            self.broadcast(Operation::Release, context);
+            let cleanup = Round::new(Operation::Release, context.now, Duration::ZERO);
+            self.send(cleanup, ServerId::first(self.servers), context);
         }
 
         if replies == 0 && round.sent_at >= self.reconnect_at {
             self.reconnect_at =
-                context.now + self.options.connection.reconnect.draw(context.random);
+                context.now + self.options.connection.reconnect.of_library().draw(context.random);
         }
 
         self.attempts_left = self.attempts_left.map(|left| left.saturating_sub(1));
@@ -374,8 +414,9 @@ impl KeyLock {
             context.report(Fact::DenialIgnored(self.id));
         }
         let delay = match self.options.connection.renewal_retry {
-            RenewalRetry::OnTimeout | RenewalRetry::UntilExpiry => {
-                resend_interval(self.options.max_latency)
+            RenewalRetry::OnTimeout | RenewalRetry::UntilExpiry => self.options.resend_interval(),
+            RenewalRetry::AfterInterval => {
+                context.now.since(round.sent_at) + self.options.renewal_interval
             }
             RenewalRetry::After(delay) => delay,
             RenewalRetry::NextInterval(min_delay) => min_delay.max(self.options.renewal_interval),
@@ -387,7 +428,7 @@ impl KeyLock {
         let last_chance = expiry - Duration::from_micros(1);
         let next = match round.sent_at + delay {
             retry_at if retry_at < expiry => retry_at,
-            _ if context.now == round.timeout_at => expiry + library.last_retry_overrun,
+            _ if context.now == round.due_at => expiry + library.last_retry_overrun,
             // The real library retries without a break, so a try is under way at the expiry.
             _ if is_denied && context.now < last_chance => last_chance,
             _ => expiry,
@@ -440,9 +481,9 @@ impl KeyLock {
     /// Returns how long the client waits for its cleanup after the attempt `failed`. A server that
     /// did not answer the attempt is assumed not to answer the cleanup either.
     fn cleanup_time(&self, failed: Round) -> Duration {
-        let has_timed_out = (failed.replied | failed.failed).count_ones() < u32::from(self.servers);
+        let has_timed_out = !failed.has_all_responses(self.servers);
         match self.options.client_rules.keys().cleanup {
-            CleanupPolicy::Blocking if has_timed_out => failed.timeout_at.since(failed.sent_at),
+            CleanupPolicy::Blocking if has_timed_out => failed.due_at.since(failed.sent_at),
             CleanupPolicy::Blocking | CleanupPolicy::Background | CleanupPolicy::LeaveToExpire => {
                 Duration::ZERO
             }
@@ -482,9 +523,9 @@ impl KeyLock {
             + context.random.backoff_up_to(range.end().saturating_sub(*range.start()))
     }
 
-    /// Schedules the next renewal after the request sent at `sent_at` has acquired or renewed the
-    /// lease.
-    fn on_lease_granted(&mut self, sent_at: Time, clock: &ClientClock, context: &mut Context) {
+    /// Schedules the next renewal after `round` has acquired or renewed the lease.
+    fn on_lease_granted(&mut self, round: Round, clock: &ClientClock, context: &mut Context) {
+        let sent_at = round.sent_at;
         self.deadline.clear();
         if self.options.connection.renewal_retry == RenewalRetry::UntilExpiry {
             self.retries_until = Some(clock.lease_deadline(context.now, sent_at + self.validity()));
@@ -495,7 +536,15 @@ impl KeyLock {
             // A leader without a renewal deadline steps down when its lease expires.
             self.deadline.set(self.id, sent_at + self.validity(), context);
         }
-        self.schedule_renewal(sent_at + self.options.renewal_interval, context);
+        // ShedLock starts its fixed-rate timer when it has acquired the lock, however long that took.
+        let starts_timer = round.operation == Operation::Acquire
+            && self.options.connection.transport.has_transactions();
+        let timed_from = if starts_timer {
+            sent_at.max(context.now - self.options.max_latency * 2)
+        } else {
+            sent_at
+        };
+        self.schedule_renewal(timed_from + self.options.renewal_interval, context);
     }
 
     fn schedule_renewal(&mut self, at: Time, context: &mut Context) {
@@ -510,26 +559,29 @@ impl KeyLock {
         let sent_at = context.now;
         let is_connected = operation != Operation::Acquire || sent_at >= self.reconnect_at;
         let timeout = if is_connected { self.request_timeout(operation) } else { Duration::ZERO };
-        self.round = Some(Round {
-            operation,
-            sent_at,
-            timeout_at: sent_at + timeout,
-            replied: 0,
-            succeeded: 0,
-            failed: 0,
-            token: None,
-            expires_in: None,
-        });
-        context.set_timer(self.id, sent_at + timeout, Timer::RequestTimeout(sent_at));
+        let round = Round::new(operation, sent_at, timeout);
+        self.set_round(round, context);
         if is_connected {
-            self.broadcast(operation, context);
+            self.send(round, ServerId::first(self.servers), context);
         }
     }
 
-    fn broadcast(&mut self, operation: Operation, context: &mut Context) {
+    fn set_round(&mut self, round: Round, context: &mut Context) {
+        self.round = Some(round);
+        if round.due_at != Time::NEVER {
+            context.replace_timer(self.id, round.due_at, Timer::RequestTimeout(round.sent_at));
+        }
+    }
+
+    fn send(
+        &mut self,
+        round: Round,
+        servers: impl IntoIterator<Item = ServerId>,
+        context: &mut Context,
+    ) {
         let value =
             *self.value.get_or_insert_with(|| LockValue::new(context.random.next_u16(), self.id));
-        let request = match operation {
+        let request = match round.operation {
             Operation::Acquire => match self.claimed_period {
                 Some(period) => Request::Claim(value, period),
                 None => Request::Acquire(value),
@@ -537,8 +589,8 @@ impl KeyLock {
             Operation::Renew => Request::Renew(value),
             Operation::Release => Request::Release(value),
         };
-        let message = Message::Request { request, sent_at: context.now };
-        for server in ServerId::first(self.servers) {
+        let message = Message::Request { request, sent_at: round.sent_at };
+        for server in servers {
             context.send(Node::Client(self.id), Node::Server(server), message);
         }
     }

@@ -9,6 +9,7 @@ use crate::event_queue::Timer;
 use crate::fact::{AbandonReason, Fact};
 use crate::message::{Message, Reply, Request};
 use crate::node::{ClientId, LockValue, Node, ServerId, Version};
+use crate::protocol::client_connection::Transport;
 use crate::protocol::options::{
     LockEvent, LockOptions, RESEND_INTERVAL, RenewalDeadline, round_trip_timeout,
 };
@@ -171,7 +172,7 @@ impl RecordLock {
             if !self.options.releases_on_cancel {
                 return self.step_down();
             }
-            let until = now + self.options.request_timeout;
+            let until = now + self.release_timeout();
             self.role = Role::SteppingDown { until };
             context.set_timer(self.id, until, Timer::RenewDeadline);
             self.read(context);
@@ -195,7 +196,8 @@ impl RecordLock {
             return None;
         }
         self.request_sent_at.take_if(|sent_at| timer == Timer::RequestTimeout(*sent_at))?;
-        if self.stalled_until.take().is_some() && self.role == Role::Holder && !self.has_read {
+        let has_waited = self.stalled_until.take().is_some() || !self.has_ideal_connection();
+        if has_waited && self.role == Role::Holder && !self.has_read {
             self.read(context);
             return None;
         }
@@ -209,7 +211,11 @@ impl RecordLock {
         clock: &ClientClock,
         context: &mut Context,
     ) -> Option<LockEvent> {
-        let Message::Reply { reply, request_sent_at } = message else { return None };
+        let (reply, request_sent_at) = match message {
+            Message::Reply { reply, request_sent_at } => (reply, request_sent_at),
+            Message::ConnectionReplaced => (Reply::Unavailable, self.request_sent_at?),
+            _ => return None,
+        };
 
         // After a pause, a successful renewal races with the deadline. If it wins, the leader continues,
         // although another may have taken over since.
@@ -401,12 +407,14 @@ impl RecordLock {
     }
 
     fn send(&mut self, request: Request, context: &mut Context) {
-        self.await_reply(
-            RESEND_INTERVAL
-                .min(self.options.renewal_interval)
-                .max(round_trip_timeout(self.options.max_latency)),
-            context,
-        );
+        let timeout = if self.has_ideal_connection() {
+            RESEND_INTERVAL.min(self.options.renewal_interval)
+        } else if self.role == Role::Releasing {
+            self.release_timeout()
+        } else {
+            self.options.request_timeout
+        };
+        self.await_reply(timeout.max(round_trip_timeout(self.options.max_latency)), context);
         let message = Message::Request { request, sent_at: context.now };
         context.send(Node::Client(self.id), Node::Server(ServerId::FIRST), message);
     }
@@ -414,6 +422,28 @@ impl RecordLock {
     fn await_reply(&mut self, timeout: Duration, context: &mut Context) {
         self.request_sent_at = Some(context.now);
         self.stalled_until = None;
-        context.set_timer(self.id, context.now + timeout, Timer::RequestTimeout(context.now));
+        if let Some(timeout) = timeout.finite() {
+            context.replace_timer(
+                self.id,
+                context.now + timeout,
+                Timer::RequestTimeout(context.now),
+            );
+        }
+    }
+
+    /// Returns whether the client resends a request that may have been lost. On a real connection, it
+    /// waits for its request timeout.
+    fn has_ideal_connection(&self) -> bool {
+        self.options.connection.transport == Transport::Ideal
+    }
+
+    /// Returns how long the client tries to release the lock, which is at most its renewal deadline.
+    fn release_timeout(&self) -> Duration {
+        let deadline = self.options.renewal_deadline.unwrap_or(Duration::FOREVER);
+        if self.has_ideal_connection() {
+            self.options.request_timeout
+        } else {
+            self.options.request_timeout.min(deadline)
+        }
     }
 }

@@ -137,7 +137,7 @@ impl SessionLock {
             self.disconnect(context);
             return;
         }
-        let retry_at = context.now + self.options.reply_timeout();
+        let retry_at = context.now + self.options.resend_interval();
         self.retry_at = Some(retry_at);
         let timer = if self.options.is_blocking {
             Timer::Acquire
@@ -164,7 +164,7 @@ impl SessionLock {
         if self.reconnect_at.is_none() {
             context.set_timer(
                 self.id,
-                context.now + self.options.reply_timeout(),
+                context.now + self.options.resend_interval(),
                 Timer::RetryRelease,
             );
             self.send(Request::Release(LockValue::default()), context);
@@ -277,8 +277,14 @@ impl SessionLock {
             {
                 Some(LockEvent::TryLockFailed(SkipReason::ServiceUnavailable))
             }
-            Message::ConnectionClosed | Message::Reply { reply: Reply::Unavailable, .. } => {
+            Message::Reply { reply: Reply::Unavailable, request_sent_at } => {
+                self.skip_renewal_timeout(request_sent_at, context);
                 self.on_connection_error(context)
+            }
+            Message::ConnectionClosed => self.on_connection_error(context),
+            Message::ConnectionReplaced if self.expects_message() => {
+                self.resend(context);
+                None
             }
             Message::PredecessorGone if self.state == SessionState::Queued => {
                 self.begin_takeover(context);
@@ -396,6 +402,15 @@ impl SessionLock {
             || self.options.client_rules.sessions().keeps_session
                 && self.state != SessionState::Lost
                 && (self.state != SessionState::Acquiring || self.retry_at.is_some())
+    }
+
+    /// Retries the renewal that was sent at `sent_at` and has failed, without waiting for its timeout.
+    fn skip_renewal_timeout(&mut self, sent_at: Time, context: &mut Context) {
+        let retry_at = (sent_at + self.options.resend_interval()).max(context.now);
+        if self.renewal_sent_at == Some(sent_at) && self.renew_at > Some(retry_at) {
+            self.renew_at = Some(retry_at);
+            context.replace_timer(self.id, retry_at, Timer::Renew);
+        }
     }
 
     /// Handles a closed connection or an error reply.
@@ -553,7 +568,7 @@ impl SessionLock {
         if self.rules.on_leader_loss != ConnectionPolicy::Close || !self.has_session() {
             return None;
         }
-        let at = context.now + self.options.connection.reconnect.draw(context.random);
+        let at = context.now + self.options.connection.reconnect.of_library().draw(context.random);
         self.reconnect_at = Some(at);
         context.set_timer(self.id, at, Timer::Reconnect);
         self.mark_in_doubt(context)
@@ -564,6 +579,25 @@ impl SessionLock {
         self.reconnect_at = None;
         self.connected_at = context.now;
         context.network.reconnect(self.id);
+        self.resend(context);
+    }
+
+    /// Returns whether the client waits for a reply or a notification, which a new connection has to
+    /// ask for again.
+    fn expects_message(&self) -> bool {
+        match self.state {
+            SessionState::Acquiring | SessionState::Confirming => self.retry_at.is_some(),
+            SessionState::Queued => self.renew_at.is_some(),
+            SessionState::Holding => {
+                self.renew_at.is_some() && self.renewal_sent_at > Some(self.last_acked_sent_at)
+            }
+            SessionState::Releasing => true,
+            SessionState::Lost => false,
+        }
+    }
+
+    /// Sends the request that the current state requires.
+    fn resend(&mut self, context: &mut Context) {
         match self.state {
             SessionState::Acquiring | SessionState::Confirming => {
                 self.retry_at = Some(context.now);
@@ -648,7 +682,7 @@ impl SessionLock {
         self.renewal_sent_at = Some(context.now);
         let retry_at = context.now + self.options.reply_timeout();
         self.renew_at = Some(retry_at);
-        context.set_timer(self.id, retry_at, Timer::Renew);
+        context.replace_timer(self.id, retry_at, Timer::Renew);
         let renewal = Request::Renew(LockValue::default());
         self.send(if self.has_orphaned_node { Request::Get } else { renewal }, context);
     }
@@ -669,7 +703,7 @@ impl SessionLock {
         let at = (self.last_acked_sent_at + reply_delay + self.options.renewal_interval)
             .max(context.now);
         self.renew_at = Some(at);
-        context.set_timer(self.id, at, Timer::Renew);
+        context.replace_timer(self.id, at, Timer::Renew);
     }
 
     fn send(&self, request: Request, context: &mut Context) {

@@ -201,7 +201,7 @@ impl SessionService {
     /// Begins an outage. A service that refuses requests also closes its connections.
     pub fn begin_outage(&mut self, mode: OutageMode, context: &mut Context) {
         self.is_down = true;
-        if mode != OutageMode::Hang {
+        if mode.resets_connections() {
             self.close_connections(context);
         }
     }

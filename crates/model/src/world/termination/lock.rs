@@ -5,8 +5,9 @@
 
 use ClientStatus::{Exited, Hung, Idle, Releasing, Waiting, Working};
 
+use crate::fact::Effect;
 use crate::node::{ClientId, ServerId};
-use crate::protocol::Protocol;
+use crate::protocol::{ConnectionPolicy, Protocol};
 use crate::workload::ClientStatus;
 use crate::world::World;
 
@@ -180,8 +181,15 @@ impl World {
     /// Returns whether a majority of the servers is running and not partitioned from a client.
     fn reaches_majority(&self, id: ClientId) -> bool {
         let profile = self.profile();
+        // A ZooKeeper client notices a silent connection by itself, and replaces it.
+        let reconnects = matches!(
+            profile.protocol,
+            Protocol::Sessions(rules) if rules.on_leader_loss == ConnectionPolicy::Close
+        );
         let reaches = |server: &ServerId| {
-            self.service.is_up(*server) && !self.network.is_partitioned(id, *server)
+            let obstacle = self.network.obstacle(id, *server);
+            self.service.is_up(*server)
+                && obstacle.is_none_or(|effect| reconnects && effect == Effect::Silence(id))
         };
         ServerId::first(profile.servers).filter(reaches).count() >= profile.majority().into()
     }

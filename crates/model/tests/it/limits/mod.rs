@@ -212,8 +212,9 @@ fn each_limit_is_demonstrated_by_its_example_run() {
         let has_jitter = !lock.setup().jitter.is_zero();
         assert_shows_tolerance(limits.pause, has_jitter, &query);
         for OutageLimit { limit, .. } in limits.outages {
-            let reconnects = lock.setup().service.kind() == ServiceKind::ZooKeeper;
-            assert_shows_tolerance(limit, has_jitter || reconnects, &query);
+            let retries_at_random = lock.setup().service.kind() == ServiceKind::ZooKeeper
+                || lock.setup().client_connection().resends.is_random();
+            assert_shows_tolerance(limit, has_jitter || retries_at_random, &query);
         }
     }
 }

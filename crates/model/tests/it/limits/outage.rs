@@ -22,7 +22,9 @@ fn outage_tolerance_is_limited_by_a_deadline_that_starts_when_the_connection_clo
 #[test]
 fn outage_tolerance_of_patroni_ends_at_its_last_attempt() {
     for (retry_timeout, expected) in [(3, 500), (5, 2_000), (10, 6_500), (30, 25_500)] {
-        let lock = resolve_query(&format!("library=patroni&lease=90&deadline={retry_timeout}"));
+        let lock = resolve_query(&format!(
+            "library=patroni&request-retries=unlimited&lease=90&deadline={retry_timeout}"
+        ));
         let limit = Limits::of(lock.setup()).worst_outage().limit.duration;
         let rounded = limit.finite().map(|limit| limit.round_up(millis(100)));
         assert_eq!(rounded, Some(millis(expected)), "{retry_timeout} s: {limit:?}");
@@ -31,14 +33,14 @@ fn outage_tolerance_of_patroni_ends_at_its_last_attempt() {
 
 #[test]
 fn outage_tolerance_counts_the_wait_in_the_queue_exactly_once() {
-    let tolerance =
-        |query: &str| Limits::of(resolve_query(query).setup()).worst_outage().limit.duration;
-    // A waiter has at least 39.5 s of its 60 s lease left when it acquires the lock. The reply to its
-    // last retry can arrive just as that ends.
+    let limits = |query: &str| Limits::of(resolve_query(query).setup());
+    let tolerance = |query: &str| limits(query).worst_outage().limit.duration;
+    // A waiter has at least 39.5 s of its 60 s lease left when it acquires the lock.
     for work in 1..60 {
         let expected =
-            if work < 40 { LimitValue::Unbounded } else { LimitValue::Finite(seconds(39)) };
-        assert_eq!(tolerance(&format!("library=etcd&work={work}")), expected, "{work}");
+            if work < 40 { LimitValue::Unbounded } else { LimitValue::Finite(millis(39_479)) };
+        let hang = limits(&format!("library=etcd&work={work}")).outage(OutageMode::Hang);
+        assert_eq!(hang.duration, expected, "{work}");
     }
     // A waiter's last renewal can be refused, even if holders do not renew.
     assert!(tolerance("service=consul&lease=10&renew=off&work=13").is_within(seconds(4)));

@@ -20,16 +20,38 @@ import (
 	metrics "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 )
 
+// if tuned: silence-timeout
+// region: leader manager
+// useHTTP1 gives each request a connection of its own, which a timeout closes. With
+// HTTP/2, a silent connection stays in use for 45 s. Call it before config is used.
+func useHTTP1(config *rest.Config) {
+	config.TLSClientConfig.NextProtos = []string{"http/1.1"}
+}
+
+// endregion
+
+// endif
 // region: leader
 // lead runs work while this process is the leader, and returns once work has stopped.
 // Each process needs its own id. Cancel ctx to shut down.
 func lead(ctx context.Context, config *rest.Config, name, id string,
 	work func(context.Context) error) error {
 	const renewDeadline = __DEADLINE__
+	// if tuned: request-timeout
 	// This gives each request a timeout of half the renew deadline.
 	lock, err := resourcelock.NewFromKubeconfig(
 		resourcelock.LeasesResourceLock, "default", name,
 		resourcelock.ResourceLockConfig{Identity: id}, config, renewDeadline)
+	// else
+	client, err := kubernetes.NewForConfig(config)
+	if err != nil {
+		return err
+	}
+	// Its requests have no timeout. With NewFromKubeconfig, they would.
+	lock, err := resourcelock.New(
+		resourcelock.LeasesResourceLock, "default", name, client.CoreV1(),
+		client.CoordinationV1(), resourcelock.ResourceLockConfig{Identity: id})
+	// endif
 	if err != nil {
 		return err
 	}
@@ -40,7 +62,7 @@ func lead(ctx context.Context, config *rest.Config, name, id string,
 		RenewDeadline: renewDeadline,
 		RetryPeriod:   __INTERVAL__,
 		// If true, failover after a shutdown is fast. However, a leader that cannot renew
-		// tries to release before it stops, so add RenewDeadline / 2 to LeaseDuration.
+		// tries to release before it stops, which LeaseDuration must allow for.
 		ReleaseOnCancel: __SHUTDOWN__,
 		Callbacks: leaderelection.LeaderCallbacks{
 			OnStartedLeading: func(leading context.Context) { elected <- leading },
@@ -88,7 +110,7 @@ func runManager(ctx context.Context, config *rest.Config, name string,
 		RenewDeadline:           ptr.To(__DEADLINE__),
 		RetryPeriod:             ptr.To(__INTERVAL__),
 		// If true, failover after a shutdown is fast. However, a leader that cannot renew
-		// tries to release before it stops, so add RenewDeadline / 2 to LeaseDuration.
+		// tries to release before it stops, which LeaseDuration must allow for.
 		LeaderElectionReleaseOnCancel: __SHUTDOWN__,
 		Metrics:                       metrics.Options{BindAddress: "0"}, // Disabled.
 	})
@@ -106,14 +128,13 @@ func runManager(ctx context.Context, config *rest.Config, name string,
 
 func main() {
 	config := &rest.Config{
-		Host:        "https://" + servers()[0],
-		BearerToken: "conformance",
-		TLSClientConfig: rest.TLSClientConfig{
-			Insecure: true,
-			// With HTTP/1.1, a request that hangs has a connection of its own.
-			NextProtos: []string{"http/1.1"},
-		},
+		Host:            "https://" + servers()[0],
+		BearerToken:     "conformance",
+		TLSClientConfig: rest.TLSClientConfig{Insecure: true},
 	}
+	// if tuned: silence-timeout
+	useHTTP1(config)
+	// endif
 	serve(func(ctx context.Context) (string, error) {
 		return warmUp(ctx, *config)
 	}, variants{

@@ -5,16 +5,16 @@
 
 pub(super) mod syntax;
 
-use locksim_model::protocol::{ClientConnection, Transport};
+use locksim_model::protocol::{ClientConnection, RequestTimeout, Transport};
 use locksim_model::{AbortPolicy, Duration, ServiceKind, Setup};
 
 use super::settings::{Relation, Rule, abort_on};
 use super::{
-    ExampleClient, Field, Language, LibraryId, LibraryNote, LibrarySpec, LogMessage, NoteTopic,
-    Remedy, Renewer, SymptomId, Unit, Variant,
+    ConnectionProfile, ConnectionSpec, ExampleClient, Field, Language, LibraryId, LibraryNote,
+    LibrarySpec, LogMessage, NoteTopic, Remedy, Renewer, SymptomId, Unit, Variant,
 };
 use crate::schema::{DEADLINE, INTERVAL, LEASE, MANAGER, RELEASE, SHUTDOWN, STORAGE, WORKLOAD};
-use crate::{Params, ShutdownMode};
+use crate::{ConnectionParams, Params, ShutdownMode};
 
 /// The fields of `LeaderElectionConfig`. `None` corresponds to `auto` in a URL.
 struct Settings {
@@ -35,10 +35,6 @@ impl Settings {
     }
 
     fn configure(&self, setup: &mut Setup) {
-        setup.connection = Some(ClientConnection {
-            transport: Transport::ReplacedOnTimeout,
-            ..setup.client_connection()
-        });
         setup.service = setup.service.with_lease(self.lease_duration);
         setup.deadline = self.renew_deadline;
         setup.interval = self.retry_period;
@@ -57,18 +53,51 @@ impl Settings {
     }
 }
 
+/// How long client-go keeps an HTTP/2 connection on which nothing arrives (`ReadIdleTimeout` plus
+/// `PingTimeout`, in apimachinery's `pkg/util/net/http.go`).
+const HTTP2_SILENCE: Duration = Duration::from_secs(45);
+
+/// Only a manager gives its requests a timeout by default (`pkg/leaderelection`, `NewResourceLock`).
+const CONNECTION: ConnectionSpec = ConnectionSpec {
+    defaults: |params| ConnectionParams {
+        request_timeout: Some(if params.manager && params.library.is_some() {
+            RequestTimeout::HalfDeadline
+        } else {
+            RequestTimeout::NONE
+        }),
+        silence_timeout: Some(HTTP2_SILENCE),
+        ..ConnectionParams::AUTO
+    },
+    adapt: |_, settings, connection| {
+        if settings.silence_timeout == Some(Duration::ZERO) {
+            let transport = Transport::ReplacedOnTimeout;
+            return ClientConnection { transport, silence_timeout: None, ..connection };
+        }
+        // The timeout of the dialer in `transport/cache.go`.
+        let connect_timeout = Duration::from_secs(30);
+        ClientConnection { transport: Transport::LongLived, connect_timeout, ..connection }
+    },
+    tuned: ConnectionParams {
+        request_timeout: Some(RequestTimeout::HalfDeadline),
+        silence_timeout: Some(Duration::ZERO),
+        ..ConnectionParams::AUTO
+    },
+    profiles: &[ConnectionProfile {
+        name: "controller-runtime before 0.19.3",
+        defaults: ConnectionParams {
+            request_timeout: Some(RequestTimeout::NONE),
+            ..ConnectionParams::AUTO
+        },
+    }],
+};
+
 const BEHAVIOR: &str = "controller-runtime has the same settings. The leader renews every \
     RetryPeriod and steps down if renewals fail for RenewDeadline. With ReleaseOnCancel, it first \
-    tries to release the Lease and keeps leading in the meantime.";
+    tries to release the Lease and keeps leading in the meantime. Requests have no timeout unless \
+    a manager or NewFromKubeconfig sets one, and a silent HTTP/2 connection stays in use for 45 s.";
 
-pub const UNMODELED_OPTIONS: &[&str] = &[
-    "WatchDog",
-    "Coordinated",
-    "GracefulShutdownTimeout",
-    "rest.Config’s Timeout",
-    "QPS",
-    "Burst",
-];
+pub const UNMODELED_OPTIONS: &[&str] =
+    &["WatchDog", "Coordinated", "GracefulShutdownTimeout", "QPS", "Burst"];
 
 pub static LIBRARY: LibrarySpec = LibrarySpec {
     id: LibraryId::ClientGo,
@@ -88,6 +117,7 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
         (&RELEASE, "naive"),
     ],
     configure: |params, setup| Settings::from_params(params).configure(setup),
+    connection: CONNECTION,
     rules: |params| Settings::from_params(params).rules(),
     fields: &[
         Field::new("LeaseDuration", &LEASE, Unit::GoSeconds),
@@ -128,12 +158,6 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     outage_remedy: None,
     notes: &[
         LibraryNote {
-            topic: NoteTopic::Renewal,
-            text: "If you build the LeaseLock yourself, set the Timeout of its rest.Config to half of \
-                RenewDeadline. Otherwise, one hung request makes \
-                the leader step down, and ReleaseOnCancel can cause split brain.",
-        },
-        LibraryNote {
             topic: NoteTopic::Change(&STORAGE),
             text: "Updates to Kubernetes objects are already conditional on resourceVersion. If \
                 you write nothing else, set “Storage checks” to “a version”.",
@@ -150,12 +174,6 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
             topic: NoteTopic::OutageAlternative,
             text: "A leader that steps down loses no data, \
                 and it cannot reconcile anything while the API server is down.",
-        },
-        LibraryNote {
-            topic: NoteTopic::Outage,
-            text: "A hung request consumes half of RenewDeadline, so the deadline must be twice \
-                as long as the outage. With ReleaseOnCancel, add half of RenewDeadline to the \
-                lease.",
         },
     ],
 };

@@ -1,11 +1,13 @@
 //! How client-go is configured in code.
 
-use crate::library::syntax::Site::{Call, Named, Positional};
+use crate::library::syntax::Site::{Call, Keyword, Mention, Named, Positional};
 use crate::library::syntax::{
-    ConfigSyntax, Dialect, ExternalSetting, LockSyntax, OptionSyntax, Template, Unmodeled,
-    ValueSyntax,
+    ConfigSyntax, Derivation, Dialect, ExternalSetting, LockSyntax, OptionSyntax, Template,
+    Unmodeled, ValueSyntax,
 };
-use crate::schema::{DEADLINE, INTERVAL, LEASE, MANAGER, SHUTDOWN};
+use crate::schema::{
+    DEADLINE, INTERVAL, LEASE, MANAGER, REQUEST_TIMEOUT, SHUTDOWN, SILENCE_TIMEOUT,
+};
 
 pub static SYNTAX: ConfigSyntax = ConfigSyntax {
     package: &["leaderelect", "leader-elect", "renewdeadline"],
@@ -45,21 +47,58 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
         "--leader-election-lease-duration",
         "--leader-election-renew-deadline",
     ],
-    options: &[
-        OptionSyntax::adding(
-            "the lock’s client",
-            Unmodeled::OwnClient,
-            &[Call("LeaseLock"), Call("resourcelock.New")],
+    connections: &["NewFromKubeconfig", "ctrl.Options", "manager.Options"],
+    tuning: &[
+        (
+            &REQUEST_TIMEOUT,
+            "Create the lock with resourcelock.NewFromKubeconfig, and pass it RenewDeadline.",
         ),
-        // Half of this argument becomes the request timeout.
+        (
+            &SILENCE_TIMEOUT,
+            "In the lock’s rest.Config, set TLSClientConfig.NextProtos to \"http/1.1\", so that a request that times out closes its connection.",
+        ),
+    ],
+    options: &[
         OptionSyntax {
-            value: ValueSyntax::NANOS,
-            unless_same_as: Some(&DEADLINE),
-            ..OptionSyntax::adding(
+            if_same_as: Some((&DEADLINE, "half")),
+            ..OptionSyntax::of_connection(
                 "NewFromKubeconfig",
-                Unmodeled::OwnClient,
+                &REQUEST_TIMEOUT,
+                ValueSyntax::NANOS,
                 &[Positional { call: "NewFromKubeconfig", index: 5, count: None }],
             )
+            .derived(Derivation::Scaled { factor: 0.5, min: 1.0 })
+        },
+        // A manager and `NewFromKubeconfig` replace this timeout.
+        OptionSyntax {
+            unless: &["newfromkubeconfig(", "ctrl.options{", "manager.options{"],
+            ..OptionSyntax::of_connection(
+                "rest.Config’s Timeout",
+                &REQUEST_TIMEOUT,
+                ValueSyntax::NANOS,
+                &[Keyword { call: "rest.Config", name: "Timeout" }],
+            )
+            .zero_selects("none")
+        },
+        OptionSyntax::of_connection(
+            "LeaderElectionResourceLockInterface",
+            &REQUEST_TIMEOUT,
+            ValueSyntax::Opaque("the manager does not give this lock its timeout"),
+            &[Named("LeaderElectionResourceLockInterface")],
+        ),
+        // A server’s `tls.Config` has a field of the same name.
+        OptionSyntax {
+            unless: &["\"h2\""],
+            ..OptionSyntax::of_connection(
+                "rest.Config’s NextProtos",
+                &SILENCE_TIMEOUT,
+                ValueSyntax::Fixed("0"),
+                &[
+                    Keyword { call: "rest.TLSClientConfig", name: "NextProtos" },
+                    Mention("TLSClientConfig.NextProtos"),
+                ],
+            )
+            .requiring(&["\"http/1.1\""])
         },
         OptionSyntax {
             value: ValueSyntax::Switch(["off", "on"]),

@@ -17,11 +17,11 @@ use locksim_model::{AbortPolicy, ClientSetup, Duration, Service, ServiceKind, Se
 
 use super::settings::abort_on;
 use super::{
-    ExampleClient, Field, FieldCondition, Language, LibraryId, LibraryNote, LibrarySpec,
-    LogMessage, NoteTopic, Remedy, Renewer, SymptomId, Unit, Variant,
+    ConnectionSpec, ExampleClient, Field, FieldCondition, Language, LibraryId, LibraryNote,
+    LibrarySpec, LogMessage, NoteTopic, Remedy, Renewer, SymptomId, Unit, Variant,
 };
-use crate::Params;
 use crate::schema::{ABORT, LEASE, MAX_SESSION, TICK};
+use crate::{ConnectionParams, Params};
 
 /// The client's session timeout, and the settings in `zoo.cfg` that limit it.
 struct Settings {
@@ -41,11 +41,6 @@ impl Settings {
     }
 
     fn configure(&self, setup: &mut Setup) {
-        setup.connection = Some(ClientConnection {
-            transport: Transport::LongLived,
-            reconnect: ReconnectBackoff::uniform(Duration::from_secs(1)..=Duration::from_secs(2)),
-            ..setup.client_connection()
-        });
         if let Service::ZooKeeper(service) = &mut setup.service {
             service.lease = self.session_timeout;
             service.max_session = self.max_session_timeout;
@@ -70,6 +65,21 @@ impl Settings {
         abort_on(setup, AbortPolicy::OnLockLost);
     }
 }
+
+/// The second that the client sleeps before it retries a server, and up to one more at random.
+const MAX_BACKOFF: Duration = Duration::from_secs(2);
+
+/// The ZooKeeper client replaces a silent connection by itself, after two thirds of the session timeout.
+const CONNECTION: ConnectionSpec = ConnectionSpec {
+    defaults: |_| ConnectionParams { reconnect: Some(MAX_BACKOFF), ..ConnectionParams::AUTO },
+    adapt: |_, settings, connection| ClientConnection {
+        transport: Transport::LongLived,
+        reconnect: ReconnectBackoff::uniform(Duration::from_secs(1)..=MAX_BACKOFF)
+            .capped_at(settings.reconnect.unwrap_or(MAX_BACKOFF)),
+        ..connection
+    },
+    ..ConnectionSpec::PLAIN
+};
 
 const BEHAVIOR: &str = "The server caps the session timeout at maxSessionTimeout, which defaults \
     to 20 ticks. isAcquiredInThisProcess() still returns true after the session has expired, so \
@@ -99,6 +109,7 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     renewer: Renewer::Library,
     defaults: &[(&LEASE, "60"), (&ABORT, "on")],
     configure: |params, setup| Settings::from_params(params).configure(setup),
+    connection: CONNECTION,
     rules: |_| Vec::new(),
     fields: &[
         Field::new("sessionTimeoutMs", &LEASE, Unit::Millis),

@@ -7,23 +7,38 @@ import (
 	"errors"
 	"fmt"
 	"log"
+	// if tuned: reconnect silence-timeout
 	"time"
+	// endif
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.etcd.io/etcd/client/v3/concurrency"
+	// if tuned: reconnect
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/backoff"
+	// endif
 )
 
 // region: mutex election
 func connect(endpoints []string) (*clientv3.Client, error) {
+	// if tuned: reconnect
 	// The default backoff grows to two minutes, during which a lease can expire.
 	quick := backoff.DefaultConfig
 	quick.BaseDelay, quick.MaxDelay = 200*time.Millisecond, 200*time.Millisecond
 	params := grpc.ConnectParams{Backoff: quick, MinConnectTimeout: 5 * time.Second}
+	// endif
 	return clientv3.New(clientv3.Config{
+		// if tuned: reconnect
 		Endpoints:   endpoints,
 		DialOptions: []grpc.DialOption{grpc.WithConnectParams(params)},
+		// else
+		Endpoints: endpoints,
+		// endif
+		// if tuned: silence-timeout
+		// Without a keepalive, the client keeps using a connection that has gone silent.
+		DialKeepAliveTime:    10 * time.Second,
+		DialKeepAliveTimeout: time.Second,
+		// endif
 	})
 }
 

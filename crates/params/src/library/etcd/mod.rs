@@ -12,18 +12,19 @@
 pub(super) mod syntax;
 
 use locksim_model::protocol::{
-    ClientConnection, ClientRules, ReleaseTimeout, SessionClientRules, Transport,
+    BackoffJitter, ClientConnection, ClientRules, ExponentialBackoff, ReconnectBackoff,
+    ReleaseTimeout, SessionClientRules, Transport,
 };
 use locksim_model::service::Etcd;
 use locksim_model::{AbortPolicy, Duration, Service, ServiceKind, Setup};
 
 use super::settings::abort_on;
 use super::{
-    ExampleClient, Field, FieldCondition, Language, LibraryId, LibrarySpec, LogMessage, Remedy,
-    Renewer, SymptomId, Unit, Variant,
+    ConnectionSpec, ExampleClient, Field, FieldCondition, Language, LibraryId, LibrarySpec,
+    LogMessage, Remedy, Renewer, SymptomId, Unit, Variant,
 };
-use crate::Params;
 use crate::schema::{LEASE, RECHECK};
+use crate::{ConnectionParams, Params};
 
 /// The session options, and how the application campaigns.
 struct Settings {
@@ -39,12 +40,11 @@ impl Settings {
     }
 
     fn configure(&self, setup: &mut Setup) {
-        setup.connection =
-            Some(ClientConnection { transport: Transport::LongLived, ..setup.client_connection() });
         setup.service = Service::Etcd(Etcd { lease: self.ttl, recheck: self.checks_own_key });
         setup.client_rules = ClientRules::Sessions(SessionClientRules {
             renewal_delay: Duration::from_millis(500),
             times_renewal_from_reply: true,
+            may_reuse_session: true,
             election_stall: Duration::from_secs(7),
             release_timeout: ReleaseTimeout::After(self.ttl),
             ..SessionClientRules::STANDARD
@@ -53,21 +53,50 @@ impl Settings {
     }
 }
 
+/// grpc-go's `backoff.DefaultConfig`.
+const BACKOFF: ExponentialBackoff = ExponentialBackoff {
+    first: Duration::from_secs(1),
+    growth_percent: 160,
+    longest: Duration::from_secs(120),
+    jitter: BackoffJitter::Percent(20),
+};
+
+const CONNECTION: ConnectionSpec = ConnectionSpec {
+    defaults: |_| ConnectionParams {
+        silence_timeout: Some(Duration::FOREVER),
+        reconnect: Some(BACKOFF.longest),
+        ..ConnectionParams::AUTO
+    },
+    adapt: |_, settings, connection| ClientConnection {
+        transport: Transport::LongLived,
+        // gRPC's `minConnectTimeout`.
+        connect_timeout: Duration::from_secs(20),
+        reconnect: ReconnectBackoff::Exponential(BACKOFF)
+            .capped_at(settings.reconnect.unwrap_or(BACKOFF.longest)),
+        ..connection
+    },
+    tuned: ConnectionParams {
+        // gRPC pings after 10 s at the earliest, and the example waits 1 s for the reply.
+        silence_timeout: Some(Duration::from_secs(11)),
+        reconnect: Some(Duration::from_millis(200)),
+        ..ConnectionParams::AUTO
+    },
+    profiles: &[],
+};
+
 const BEHAVIOR: &str = "A session renews its lease every third of the TTL, up to 0.5 s late. \
     Session.Done() can fire a second after the next client has acquired the lock. Mutex.Lock \
     rechecks its own key after waiting, but Election.Campaign does not. By default, gRPC’s \
-    reconnect backoff keeps growing; the model and our example code cap it. Without \
+    reconnect backoff grows to 2 min. Without \
     DialKeepAliveTime, the client never recovers from a connection that goes silent.";
 
 pub const UNMODELED_OPTIONS: &[&str] = &[
     "DialTimeout",
-    "DialKeepAliveTime",
-    "DialKeepAliveTimeout",
     "AutoSyncInterval",
     "MaxUnaryRetries",
     "BackoffWaitBetween",
     "BackoffJitterFraction",
-    "gRPC’s ConnectParams",
+    "gRPC’s ConnectParams other than MaxDelay",
     "a deadline on the context",
 ];
 
@@ -82,6 +111,7 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     renewer: Renewer::Library,
     defaults: &[(&LEASE, "60")],
     configure: |params, setup| Settings::from_params(params).configure(setup),
+    connection: CONNECTION,
     rules: |_| Vec::new(),
     fields: &[
         Field::new("WithTTL", &LEASE, Unit::WholeSeconds),

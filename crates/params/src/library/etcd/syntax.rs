@@ -1,10 +1,11 @@
 //! How etcd’s Go client is configured in code.
 
-use crate::library::syntax::Site::{Argument, Call};
+use crate::library::syntax::Site::{Argument, Call, Named};
 use crate::library::syntax::{
-    ConfigSyntax, Dialect, ExternalSetting, LockSyntax, OptionSyntax, Reach, Template, ValueSyntax,
+    ConfigSyntax, Derivation, Dialect, ExternalSetting, LockSyntax, OptionSyntax, Reach, Template,
+    ValueSyntax,
 };
-use crate::schema::{LEASE, RECHECK, WORKLOAD};
+use crate::schema::{LEASE, RECHECK, RECONNECT, SILENCE_TIMEOUT, WORKLOAD};
 
 pub static SYNTAX: ConfigSyntax = ConfigSyntax {
     package: &[".newmutex(", ".newlocker(", ".newelection("],
@@ -15,7 +16,42 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
     blocking_calls: &[".lock(ctx", ".lock(context."],
     time_limits: &[".withtimeout(", ".withdeadline("],
     excerpt_markers: &["concurrency.NewMutex", "concurrency.NewElection", "concurrency.WithTTL"],
+    connections: &["clientv3.Config"],
+    tuning: &[
+        (
+            &SILENCE_TIMEOUT,
+            "In clientv3.Config, set DialKeepAliveTime to 10 s and DialKeepAliveTimeout to 1 s.",
+        ),
+        (
+            &RECONNECT,
+            "In DialOptions, pass grpc.WithConnectParams a backoff whose BaseDelay and MaxDelay are 0.2 s.",
+        ),
+    ],
     options: &[
+        OptionSyntax::of_connection(
+            "gRPC’s MaxDelay",
+            &RECONNECT,
+            ValueSyntax::NANOS,
+            &[Named("MaxDelay"), Argument("WithBackoffMaxDelay")],
+        )
+        .requiring(&["connectparams", "withbackoff"]),
+        OptionSyntax::of_connection(
+            "DialKeepAliveTime",
+            &SILENCE_TIMEOUT,
+            ValueSyntax::NANOS,
+            &[Named("DialKeepAliveTime")],
+        )
+        .zero_selects("none")
+        .derived(Derivation::Sum {
+            min: 10.0,
+            other: "DialKeepAliveTimeout",
+            default: 20.0,
+        }),
+        OptionSyntax::unmodeled(
+            "DialKeepAliveTimeout",
+            ValueSyntax::NANOS,
+            &[Named("DialKeepAliveTimeout")],
+        ),
         OptionSyntax::new(
             "WithTTL",
             &LEASE,

@@ -12,7 +12,9 @@ use locksim_model::protocol::{
 };
 use locksim_model::{Duration, Service, ServiceKind, Setup};
 
-use super::{Field, LibraryId, LibraryNote, LibrarySpec, NoteTopic, Remedy, Renewer, Unit};
+use super::{
+    ConnectionSpec, Field, LibraryId, LibraryNote, LibrarySpec, NoteTopic, Remedy, Renewer, Unit,
+};
 use crate::Params;
 use crate::schema::{LEASE, ONCE, RELEASE, WORKLOAD};
 
@@ -29,10 +31,6 @@ impl Settings {
     }
 
     fn configure(&self, setup: &mut Setup) {
-        setup.connection = Some(ClientConnection {
-            transport: Transport::ReplacedOnTimeout,
-            ..setup.client_connection()
-        });
         if let Service::Redis(service) = &mut setup.service {
             service.lease = self.expires_at;
             service.is_once_per_period = self.on_one_server;
@@ -44,6 +42,14 @@ impl Settings {
         });
     }
 }
+
+const CONNECTION: ConnectionSpec = ConnectionSpec {
+    adapt: |_, _, connection| ClientConnection {
+        transport: Transport::ReplacedOnTimeout,
+        ..connection
+    },
+    ..ConnectionSpec::PLAIN
+};
 
 const BEHAVIOR: &str = "withoutOverlapping() skips a task while its lock exists, and the lock is \
     never renewed. A finishing task releases the lock regardless of who holds it, as does \
@@ -64,6 +70,7 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     renewer: Renewer::Application,
     defaults: &[(&WORKLOAD, "cron"), (&LEASE, "24h"), (&RELEASE, "naive")],
     configure: |params, setup| Settings::from_params(params).configure(setup),
+    connection: CONNECTION,
     rules: |_| Vec::new(),
     fields: &[
         Field::new("withoutOverlapping", &LEASE, Unit::Minutes),

@@ -16,13 +16,23 @@ import { ResourceLockedError } from "redlock";
 
 function connect(urls) {
   const options = {
+    // if tuned: request-timeout
     commandTimeout: 500,
+    // endif
+    // if tuned: silence-timeout
     connectTimeout: 500,
     // Without this, the client keeps using a connection that has gone silent.
     socketTimeout: 500,
+    // endif
+    // if tuned: reconnect
     retryStrategy: () => 100,
+    // endif
+    // if tuned: request-timeout
     // A queued command could acquire the lock after its caller has timed out.
     maxRetriesPerRequest: 0,
+    // else
+    // Without commandTimeout, a command waits for its reply forever.
+    // endif
   };
   const clients = urls.map((url) => new Redis(url, options));
   for (const client of clients) {

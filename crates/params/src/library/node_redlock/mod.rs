@@ -13,21 +13,18 @@
 pub(super) mod syntax;
 
 use locksim_model::protocol::{
-    CleanupPolicy, ClientConnection, ClientRules, KeyClientRules, RenewalRetry, RequestTimeout,
-    Transport,
+    BackoffJitter, CleanupPolicy, ClientConnection, ClientRules, ExponentialBackoff,
+    KeyClientRules, ReconnectBackoff, RenewalRetry, RequestTimeout, Transport,
 };
 use locksim_model::{AbortPolicy, Duration, Service, ServiceKind, Setup};
 
 use super::settings::{Relation, Rule, abort_on};
 use super::{
-    ExampleClient, Field, FieldCondition, Language, LibraryId, LibraryNote, LibrarySpec,
-    LogMessage, NoteTopic, Remedy, Renewer, SymptomId, Unit, Variant,
+    ConnectionSpec, ExampleClient, Field, FieldCondition, Language, LibraryId, LibraryNote,
+    LibrarySpec, LogMessage, NoteTopic, Remedy, Renewer, SymptomId, Unit, Variant,
 };
-use crate::Params;
 use crate::schema::{LEASE, NODES, RENEW, RENEW_THRESHOLD, RETRY, TRIES};
-
-/// The timeout of a command in the example client.
-const COMMAND_TIMEOUT: Duration = Duration::from_millis(500);
+use crate::{ConnectionParams, Params};
 
 /// The options of `Redlock`, and how the application acquires the lock.
 struct Settings {
@@ -40,6 +37,7 @@ struct Settings {
     /// Whether the application calls `using()`, which renews the lock, instead of `acquire()`.
     calls_using: bool,
     servers: u8,
+    command_timeout: Option<Duration>,
 }
 
 impl Settings {
@@ -51,16 +49,11 @@ impl Settings {
             automatic_extension_threshold: params.renew_threshold,
             calls_using: params.renews(),
             servers: params.nodes,
+            command_timeout: command_timeout(params.effective_connection()),
         }
     }
 
     fn configure(&self, setup: &mut Setup) {
-        setup.connection = Some(ClientConnection {
-            transport: Transport::ReplacedOnTimeout,
-            request_timeout: RequestTimeout::After(COMMAND_TIMEOUT),
-            renewal_retry: RenewalRetry::UntilExpiry,
-            ..setup.client_connection()
-        });
         if let Service::Redlock(service) = &mut setup.service {
             service.lease = self.duration;
             service.polling.max_attempts =
@@ -71,7 +64,8 @@ impl Settings {
         // A timeout closes the connection, so the cleanup reaches only the other servers.
         let cleans_up =
             self.servers > 1 && (self.calls_using || setup.workload.kind().is_scheduled());
-        let has_time_to_retry = self.automatic_extension_threshold > COMMAND_TIMEOUT;
+        let last_retry =
+            self.command_timeout.filter(|timeout| self.automatic_extension_threshold > *timeout);
         setup.client_rules = ClientRules::Keys(KeyClientRules {
             renewal_threshold: Some(self.automatic_extension_threshold),
             renewal_delay: Duration::from_millis(50),
@@ -82,9 +76,9 @@ impl Settings {
                 CleanupPolicy::LeaveToExpire
             },
             checks_validity: false,
-            last_retry_overrun: if has_time_to_retry { COMMAND_TIMEOUT } else { Duration::ZERO },
+            last_retry_overrun: last_retry.unwrap_or_default(),
             awaits_all_servers: false,
-            ignores_late_replies: true,
+            ignores_late_replies: self.command_timeout.is_some(),
             ..KeyClientRules::STANDARD
         });
         abort_on(setup, AbortPolicy::OnLockLost);
@@ -100,10 +94,62 @@ impl Settings {
     }
 }
 
+/// The default `retryStrategy` of ioredis 6.
+const BACKOFF: ExponentialBackoff = ExponentialBackoff {
+    first: Duration::from_millis(50),
+    growth_percent: 200,
+    longest: Duration::from_secs(5),
+    jitter: BackoffJitter::Added(Duration::from_millis(200)),
+};
+
+/// The longest backoff that is short enough to be left out.
+const QUICK_RECONNECT: Duration = Duration::from_millis(100);
+
+/// The defaults of ioredis (`DEFAULT_REDIS_OPTIONS`), which queues commands while it reconnects.
+const CONNECTION: ConnectionSpec = ConnectionSpec {
+    defaults: |_| ConnectionParams {
+        request_timeout: Some(RequestTimeout::NONE),
+        silence_timeout: Some(Duration::FOREVER),
+        reconnect: Some(BACKOFF.longest),
+        ..ConnectionParams::AUTO
+    },
+    adapt: |_, settings, connection| {
+        let connection =
+            ClientConnection { renewal_retry: RenewalRetry::UntilExpiry, ..connection };
+        let longest = settings.reconnect.unwrap_or(BACKOFF.longest);
+        let timeouts = connection.silence_timeout.zip(command_timeout(settings));
+        let is_replaced_at_once = timeouts.is_some_and(|(silence, command)| silence <= command)
+            && longest <= QUICK_RECONNECT;
+        if is_replaced_at_once {
+            let transport = Transport::ReplacedOnTimeout;
+            return ClientConnection { transport, silence_timeout: None, ..connection };
+        }
+        ClientConnection {
+            transport: Transport::LongLived,
+            connect_timeout: Duration::from_secs(10),
+            reconnect: ReconnectBackoff::Exponential(BACKOFF).capped_at(longest),
+            ..connection
+        }
+    },
+    tuned: ConnectionParams {
+        request_timeout: Some(RequestTimeout::After(Duration::from_millis(500))),
+        silence_timeout: Some(Duration::from_millis(500)),
+        reconnect: Some(QUICK_RECONNECT),
+        ..ConnectionParams::AUTO
+    },
+    profiles: &[],
+};
+
+/// Returns the `commandTimeout` of ioredis, if it has one.
+fn command_timeout(settings: ConnectionParams) -> Option<Duration> {
+    settings.request_timeout?.for_deadline(Duration::ZERO).finite()
+}
+
 const BEHAVIOR: &str = "A waiter throws after retryCount retries, which takes about 2 s by \
     default. acquire() does not renew the lock. using() does, but only when \
     automaticExtensionThreshold is left, which is therefore its pause tolerance. It retries a \
-    failed renewal, even a denied one, and aborts the work only when one fails after the expiry. \
+    failed renewal, even a denied one, and aborts the work only when one fails after the expiry, \
+    which it never does without a commandTimeout. \
     using() also measures the duration from its first attempt, so it aborts after a long wait. Our \
     example code and the model retry outside using().";
 
@@ -111,11 +157,8 @@ pub const UNMODELED_OPTIONS: &[&str] = &[
     "driftFactor",
     "retryJitter",
     "extend()’s duration",
-    "ioredis’s commandTimeout",
-    "connectTimeout",
-    "socketTimeout",
+    "ioredis’s connectTimeout",
     "keepAlive",
-    "retryStrategy",
     "maxRetriesPerRequest",
 ];
 
@@ -131,6 +174,7 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     // The library has no default for `duration`, so the simulator's default lease is used.
     defaults: &[(&LEASE, "5"), (&TRIES, "11"), (&RETRY, "200"), (&NODES, "1")],
     configure: |params, setup| Settings::from_params(params).configure(setup),
+    connection: CONNECTION,
     rules: |params| Settings::from_params(params).rules(),
     fields: &[
         Field::new("duration", &LEASE, Unit::Millis).without_default(),

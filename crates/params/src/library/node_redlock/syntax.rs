@@ -6,7 +6,10 @@ use crate::library::syntax::{
     ConfigSyntax, Dialect, ExternalSetting, LockSyntax, OptionSyntax, Reach, Site, Template,
     Unmodeled, ValueSyntax,
 };
-use crate::schema::{Key, LEASE, NODES, RENEW, RENEW_THRESHOLD, RETRY, TRIES};
+use crate::schema::{
+    Key, LEASE, NODES, RECONNECT, RENEW, RENEW_THRESHOLD, REQUEST_TIMEOUT, RETRY, SILENCE_TIMEOUT,
+    TRIES,
+};
 
 const EVIDENCE: &[&str] = &["redlock", ".using([", ".acquire(["];
 
@@ -42,9 +45,32 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
         },
     ],
     clients: &["Redlock"],
+    connections: &["Redis", "IORedis"],
+    tuning: &[
+        (&REQUEST_TIMEOUT, "Pass commandTimeout: 500 and maxRetriesPerRequest: 0 to ioredis."),
+        (&SILENCE_TIMEOUT, "Pass socketTimeout: 500 and connectTimeout: 500 to ioredis."),
+        (&RECONNECT, "Pass retryStrategy: () => 100 to ioredis."),
+    ],
     options: &[
+        OptionSyntax::of_connection(
+            "commandTimeout",
+            &REQUEST_TIMEOUT,
+            ValueSyntax::MILLIS,
+            &[Named("commandTimeout")],
+        ),
+        OptionSyntax::of_connection(
+            "socketTimeout",
+            &SILENCE_TIMEOUT,
+            ValueSyntax::MILLIS,
+            &[Named("socketTimeout")],
+        ),
+        OptionSyntax::of_connection(
+            "retryStrategy",
+            &RECONNECT,
+            ValueSyntax::Opaque("it is a function"),
+            &[Named("retryStrategy"), Call("retryStrategy")],
+        ),
         OptionSyntax::adding("retryJitter", Unmodeled::Backoff, &[Named("retryJitter")]),
-        OptionSyntax::adding("commandTimeout", Unmodeled::Timeouts, &[Named("commandTimeout")]),
         OptionSyntax::new(
             "duration",
             &LEASE,

@@ -17,17 +17,17 @@
 pub(super) mod syntax;
 
 use locksim_model::protocol::{
-    ClientConnection, ClientRules, ReleaseTimeout, SessionClientRules, Transport,
+    ClientConnection, ClientRules, ReleaseTimeout, RequestTimeout, SessionClientRules, Transport,
 };
 use locksim_model::{AbortPolicy, Duration, ServiceKind, Setup};
 
 use super::settings::{Relation, Rule, abort_on};
 use super::{
-    ExampleClient, Field, Language, LibraryId, LibraryNote, LibrarySpec, LogMessage, ManualRemedy,
-    NoteTopic, Remedy, Renewer, SymptomId, Unit, Variant,
+    ConnectionSpec, ExampleClient, Field, Language, LibraryId, LibraryNote, LibrarySpec,
+    LogMessage, ManualRemedy, NoteTopic, Remedy, Renewer, SymptomId, Unit, Variant,
 };
-use crate::Params;
 use crate::schema::{DEADLINE, INTERVAL, LEASE, RETRY_WORK, STORAGE, WORKLOAD};
+use crate::{ConnectionParams, Params};
 
 const MIN_TTL: Duration = Duration::from_secs(20);
 const MIN_LOOP_WAIT: Duration = Duration::from_secs(1);
@@ -78,10 +78,6 @@ impl Settings {
     }
 
     fn configure(&self, setup: &mut Setup) {
-        setup.connection = Some(ClientConnection {
-            transport: Transport::ReplacedOnTimeout,
-            ..setup.client_connection()
-        });
         setup.service = setup.service.with_lease(self.ttl);
         setup.interval = self.loop_wait;
         setup.deadline = self.retry_timeout;
@@ -125,6 +121,23 @@ fn adjust_timeouts(params: &mut Params) {
     params.deadline = Some(retry_timeout.min(longest_retry));
 }
 
+/// Patroni divides `retry_timeout` among the members of etcd, of which there are usually three
+/// (`_calculate_timeouts`). With a single address, it keeps trying until little time is left.
+const CONNECTION: ConnectionSpec = ConnectionSpec {
+    defaults: |_| ConnectionParams { request_retries: Some(2), ..ConnectionParams::AUTO },
+    adapt: |params, settings, connection| {
+        let retry_timeout = params.adjusted().with_auto_resolved().deadline.unwrap_or_default();
+        let request_timeout = match settings.request_retries {
+            None | Some(ConnectionParams::UNLIMITED_RETRIES) => connection.request_timeout,
+            Some(retries) => RequestTimeout::After(
+                (retry_timeout / (u64::from(retries) + 1)).max(MIN_REQUEST_TIMEOUT),
+            ),
+        };
+        ClientConnection { transport: Transport::ReplacedOnTimeout, request_timeout, ..connection }
+    },
+    ..ConnectionSpec::PLAIN
+};
+
 const BEHAVIOR: &str = "The primary renews every loop_wait and demotes itself if renewals fail \
     for retry_timeout. Its last attempt can come 2.3 to 4.2 s sooner. Patroni adjusts settings \
     that violate its rules and logs a warning.";
@@ -154,6 +167,7 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
         (&RETRY_WORK, "on"),
     ],
     configure: |params, setup| Settings::from_params(params).configure(setup),
+    connection: CONNECTION,
     rules: |params| Settings::from_params(params).rules(),
     fields: &[
         Field::new("ttl", &LEASE, Unit::WholeSeconds),

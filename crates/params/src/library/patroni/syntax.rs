@@ -4,7 +4,7 @@ use crate::library::syntax::Site::{Entry, Mention, Named, Pair, PairExcept};
 use crate::library::syntax::{
     ConfigSyntax, Dialect, OptionSyntax, Template, Unmodeled, ValueSyntax,
 };
-use crate::schema::{DEADLINE, INTERVAL, LEASE};
+use crate::schema::{DEADLINE, INTERVAL, LEASE, REQUEST_RETRIES};
 
 /// The mappings that hold the dynamic configuration, in Patroni’s own file and in those of its
 /// Kubernetes operators.
@@ -14,6 +14,16 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
     package: &["patroni", "loop_wait", "dcs:", "maximum_lag_on_failover"],
     excerpt_markers: &["loop_wait", "retry_timeout", "maximum_lag_on_failover", "dcs"],
     options: &[
+        // With several addresses, Patroni still divides its timeout among them.
+        OptionSyntax {
+            unless: &["hosts:"],
+            ..OptionSyntax::new(
+                "use_proxies",
+                &REQUEST_RETRIES,
+                ValueSyntax::Switch(["auto", "unlimited"]),
+                &[Named("use_proxies")],
+            )
+        },
         OptionSyntax::new(
             "ttl",
             &LEASE,

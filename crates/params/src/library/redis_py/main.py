@@ -8,8 +8,10 @@ import time
 # endregion
 # region: update renewing job once bounded-wait
 import redis
+# if tuned: request-retries
 from redis.backoff import NoBackoff
 from redis.retry import Retry
+# endif
 
 # endregion
 import harness
@@ -21,10 +23,14 @@ def connect(host, port):
     return redis.Redis(
         host,
         port,
+        # if tuned: request-timeout
         socket_timeout=0.5,
         socket_connect_timeout=0.5,
+        # endif
+        # if tuned: request-retries
         # A retried SET would find our own key and mistake it for another client's.
         retry=Retry(NoBackoff(), retries=0),
+        # endif
     )
 
 
@@ -62,7 +68,11 @@ def run_renewing(client, work):
                 lost.set()
             except redis.RedisError as error:
                 logging.warning("Could not renew the lock: %s", error)
+                # if tuned: renew-retry
                 due = sent + 0.5
+                # else
+                return  # The work stops when the lease expires.
+                # endif
 
     with lock:
         # The grant may be stale if this process paused while it was in flight.

@@ -9,17 +9,18 @@
 pub(super) mod syntax;
 
 use locksim_model::protocol::{
-    CleanupPolicy, ClientConnection, ClientRules, KeyClientRules, RequestErrorPolicy, Transport,
+    BackoffJitter, CleanupPolicy, ClientConnection, ClientRules, ExponentialBackoff,
+    KeyClientRules, RequestErrorPolicy, RequestTimeout, Resends, Transport,
 };
 use locksim_model::{AbortPolicy, ClientId, Duration, RenewalPolicy, Service, ServiceKind, Setup};
 
 use super::settings::abort_on;
 use super::{
-    ExampleClient, Field, FieldCondition, Language, LibraryId, LibraryNote, LibrarySpec,
-    LogMessage, NoteTopic, Remedy, Renewer, SymptomId, Unit, Variant,
+    ConnectionProfile, ConnectionSpec, ExampleClient, Field, FieldCondition, Language, LibraryId,
+    LibraryNote, LibrarySpec, LogMessage, NoteTopic, Remedy, Renewer, SymptomId, Unit, Variant,
 };
-use crate::Params;
 use crate::schema::{LEASE, MAX_WAIT, RENEW, RETRY};
+use crate::{ConnectionParams, Params, RenewRetry};
 
 /// The arguments of `Redis.lock()`.
 struct Settings {
@@ -39,14 +40,6 @@ impl Settings {
     }
 
     fn configure(&self, setup: &mut Setup) {
-        setup.connection = Some(ClientConnection {
-            transport: Transport::ReplacedOnTimeout,
-            on_error: RequestErrorPolicy::Throws {
-                min_retry_time: Duration::ZERO,
-                max_retry_time: Duration::ZERO,
-            },
-            ..setup.client_connection()
-        });
         if let Service::Redis(service) = &mut setup.service {
             service.lease = self.timeout.unwrap_or(Duration::FOREVER);
             service.polling.retry_delay = self.sleep;
@@ -66,6 +59,61 @@ impl Settings {
     }
 }
 
+/// `ExponentialWithJitterBackoff`, with the base and the cap that `Redis()` gives it.
+const RESEND_BACKOFF: ExponentialBackoff = ExponentialBackoff {
+    first: Duration::from_millis(20),
+    growth_percent: 200,
+    longest: Duration::from_secs(1),
+    jitter: BackoffJitter::Full,
+};
+
+/// The defaults of `Redis()` (`redis/_defaults.py`). The renewal loop is the user's own.
+const CONNECTION: ConnectionSpec = ConnectionSpec {
+    defaults: |_| ConnectionParams {
+        request_timeout: Some(RequestTimeout::After(Duration::from_secs(5))),
+        request_retries: Some(10),
+        renew_retry: Some(RenewRetry::Never),
+        ..ConnectionParams::AUTO
+    },
+    adapt: |_, settings, connection| {
+        let retries = settings.request_retries.unwrap_or_default();
+        ClientConnection {
+            transport: Transport::ReplacedOnTimeout,
+            resends: Resends {
+                after_timeout: retries,
+                after_error: retries,
+                backoff: RESEND_BACKOFF,
+                includes_acquire: true,
+            },
+            on_error: RequestErrorPolicy::Throws {
+                min_retry_time: Duration::ZERO,
+                max_retry_time: Duration::ZERO,
+            },
+            ..connection
+        }
+    },
+    tuned: ConnectionParams {
+        request_timeout: Some(RequestTimeout::After(Duration::from_millis(500))),
+        request_retries: Some(0),
+        renew_retry: Some(RenewRetry::Prompt),
+        ..ConnectionParams::AUTO
+    },
+    profiles: &[
+        ConnectionProfile {
+            name: "from_url()",
+            defaults: ConnectionParams { request_retries: Some(0), ..ConnectionParams::AUTO },
+        },
+        ConnectionProfile {
+            name: "redis-py before 8.0",
+            defaults: ConnectionParams {
+                request_timeout: Some(RequestTimeout::NONE),
+                request_retries: Some(0),
+                ..ConnectionParams::AUTO
+            },
+        },
+    ],
+};
+
 const BEHAVIOR: &str = "Without a timeout, the lock never expires. It is renewed only when you \
     call reacquire(), which requires thread_local=False if you call it from another thread. A \
     scheduled job needs blocking=False. Otherwise, the second instance waits and then runs the job \
@@ -73,10 +121,9 @@ const BEHAVIOR: &str = "Without a timeout, the lock never expires. It is renewed
 
 pub const UNMODELED_OPTIONS: &[&str] = &[
     "extend()’s additional_time",
-    "socket_timeout",
     "socket_connect_timeout",
     "socket_keepalive",
-    "retry",
+    "the backoff of retry",
     "health_check_interval",
 ];
 
@@ -91,6 +138,7 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     renewer: Renewer::Application,
     defaults: &[(&LEASE, "none"), (&RETRY, "100")],
     configure: |params, setup| Settings::from_params(params).configure(setup),
+    connection: CONNECTION,
     rules: |_| Vec::new(),
     fields: &[
         Field::new("timeout", &LEASE, Unit::Seconds),

@@ -3,9 +3,10 @@
 use crate::library::schedulers;
 use crate::library::syntax::Site::{Call, CallWithout, Keyword, Mention, Named, Positional};
 use crate::library::syntax::{
-    ConfigSyntax, Dialect, LockSyntax, OptionSyntax, Reach, Template, Unmodeled, ValueSyntax,
+    ConfigSyntax, Derivation, Dialect, LockSyntax, OptionSyntax, Reach, Template, Unmodeled,
+    ValueSyntax,
 };
-use crate::schema::{LEASE, MAX_WAIT, RENEW, RETRY};
+use crate::schema::{LEASE, MAX_WAIT, RENEW, RENEW_RETRY, REQUEST_RETRIES, REQUEST_TIMEOUT, RETRY};
 
 pub static SYNTAX: ConfigSyntax = ConfigSyntax {
     usual_receivers: &["r", "cache", "client", "conn"],
@@ -24,8 +25,44 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
         ],
         ..LockSyntax::new(".lock")
     }],
+    connections: &["Redis", "StrictRedis", "from_url"],
+    tuning: &[
+        (
+            &REQUEST_TIMEOUT,
+            "Pass socket_timeout=0.5 and socket_connect_timeout=0.5 to the Redis client.",
+        ),
+        (&REQUEST_RETRIES, "Pass retry=Retry(NoBackoff(), retries=0) to the Redis client."),
+        (&RENEW_RETRY, "In your renewal loop, try again 0.5 s after a renewal that has failed."),
+    ],
     options: &[
-        OptionSyntax::adding("socket_timeout", Unmodeled::Timeouts, &[Named("socket_timeout")]),
+        OptionSyntax::of_connection(
+            "socket_timeout",
+            &REQUEST_TIMEOUT,
+            ValueSyntax::SECONDS,
+            &[Named("socket_timeout")],
+        )
+        .unset_means(&REQUEST_TIMEOUT, "none"),
+        OptionSyntax::of_connection(
+            "Retry()",
+            &REQUEST_RETRIES,
+            ValueSyntax::Count,
+            &[
+                Keyword { call: "Retry", name: "retries" },
+                Positional { call: "Retry", index: 1, count: None },
+            ],
+        )
+        .requiring(&["retry=", "redis.retry"])
+        .derived(Derivation::ZeroOnly),
+        // A client that is given a pool takes the pool’s settings, which have no retries.
+        OptionSyntax {
+            unless: &["retry="],
+            ..OptionSyntax::of_connection(
+                "from_url()",
+                &REQUEST_RETRIES,
+                ValueSyntax::Fixed("0"),
+                &[Call("from_url"), Named("connection_pool")],
+            )
+        },
         OptionSyntax::new(
             "timeout",
             &LEASE,

@@ -14,6 +14,10 @@ public class Main {
     static RedissonClient connect(Config config) {
         // The watchdog renews a held lock every third of this timeout.
         config.setLockWatchdogTimeout(__LEASE__);
+        // if tuned: silence-timeout
+        // Only a ping closes a silent connection, by default after up to 60 s.
+        config.useSingleServer().setPingConnectionInterval(1000);
+        // endif
         return Redisson.create(config);
     }
     // endregion

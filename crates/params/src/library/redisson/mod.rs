@@ -13,16 +13,16 @@ pub(super) mod syntax;
 
 use locksim_model::protocol::{
     CleanupPolicy, ClientConnection, ClientRules, KeyClientRules, ReconnectBackoff, RenewalRetry,
-    RequestErrorPolicy, Transport,
+    RequestErrorPolicy, RequestTimeout, Transport,
 };
 use locksim_model::{AbortPolicy, ClientSetup, Duration, ServiceKind, Setup};
 
 use super::{
-    ExampleClient, Field, FieldCondition, Language, LibraryId, LibraryNote, LibrarySpec,
-    LogMessage, NoteTopic, Remedy, Renewer, SymptomId, Unit, Variant,
+    ConnectionProfile, ConnectionSpec, ExampleClient, Field, FieldCondition, Language, LibraryId,
+    LibraryNote, LibrarySpec, LogMessage, NoteTopic, Remedy, Renewer, SymptomId, Unit, Variant,
 };
-use crate::Params;
 use crate::schema::{LEASE, MAX_WAIT, RENEW};
+use crate::{ConnectionParams, Params, RenewRetry, ranges};
 
 /// The argument of `lock()`, and the watchdog's configuration.
 struct Settings {
@@ -41,19 +41,6 @@ impl Settings {
     }
 
     fn configure(&self, setup: &mut Setup) {
-        setup.connection = Some(ClientConnection {
-            transport: Transport::LongLived,
-            acquire_timeout: Some(Duration::from_secs(3)),
-            // Only a failed ping closes a silent connection: pingConnectionInterval plus timeout.
-            silence_timeout: Some(Duration::from_secs(33)),
-            reconnect: ReconnectBackoff::uniform(Duration::ZERO..=Duration::from_secs(3)),
-            on_error: RequestErrorPolicy::Throws {
-                min_retry_time: Duration::from_secs(3),
-                max_retry_time: Duration::from_secs(6),
-            },
-            renewal_retry: RenewalRetry::NextInterval(Duration::from_secs(2)),
-            ..setup.client_connection()
-        });
         let lease = self.lease_time.unwrap_or(self.lock_watchdog_timeout);
         setup.service = setup.service.with_lease(lease);
         setup.client_rules = ClientRules::Keys(KeyClientRules {
@@ -74,19 +61,62 @@ impl Settings {
     }
 }
 
+/// The timeout that stands for none, which Redisson does not offer.
+const MAX_TIMEOUT: Duration = *ranges::REQUEST_TIMEOUT.end();
+
+/// The defaults of `BaseConfig`. Only a ping closes a silent connection, and it has one interval to be
+/// answered (`PingConnectionHandler`), so that takes up to two.
+const CONNECTION: ConnectionSpec = ConnectionSpec {
+    defaults: |_| ConnectionParams {
+        request_timeout: Some(RequestTimeout::After(Duration::from_secs(3))),
+        silence_timeout: Some(Duration::from_secs(60)),
+        renew_retry: Some(RenewRetry::Next),
+        ..ConnectionParams::AUTO
+    },
+    adapt: |_, _, connection| {
+        let timeout = connection.request_timeout.for_deadline(Duration::ZERO).min(MAX_TIMEOUT);
+        ClientConnection {
+            transport: Transport::LongLived,
+            // The client repeats a command that gets no reply.
+            request_timeout: ClientConnection::IDEAL.request_timeout,
+            acquire_timeout: Some(timeout),
+            connect_timeout: Duration::from_secs(10),
+            reconnect: ReconnectBackoff::uniform(Duration::ZERO..=Duration::from_secs(3)),
+            on_error: RequestErrorPolicy::Throws {
+                min_retry_time: Duration::from_secs(3),
+                max_retry_time: Duration::from_secs(6),
+            },
+            renewal_retry: match connection.renewal_retry {
+                RenewalRetry::AfterInterval => RenewalRetry::NextInterval(Duration::from_secs(2)),
+                other => other,
+            },
+            ..connection
+        }
+    },
+    tuned: ConnectionParams {
+        silence_timeout: Some(Duration::from_secs(2)),
+        ..ConnectionParams::AUTO
+    },
+    profiles: &[ConnectionProfile {
+        name: "Redisson up to 3.43",
+        defaults: ConnectionParams {
+            renew_retry: Some(RenewRetry::Never),
+            ..ConnectionParams::AUTO
+        },
+    }],
+};
+
 const BEHAVIOR: &str = "Without a lease time, a watchdog renews the lock every third of \
     lockWatchdogTimeout, even if your thread hangs. Only unlock() tells you that the lock was \
     lost. If Sentinel or a replica is configured, lock() waits for the replica unless it is \
     disconnected. The model simulates a client with a single address, which never waits.";
 
 pub const UNMODELED_OPTIONS: &[&str] = &[
-    "timeout",
     "connectTimeout",
     "retryAttempts",
     "retryDelay",
     "reconnectionDelay",
     "subscriptionTimeout",
-    "pingConnectionInterval",
     "idleConnectionTimeout",
     "the TCP keepalive options",
     "tcpUserTimeout",
@@ -107,6 +137,7 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     renewer: Renewer::Library,
     defaults: &[(&LEASE, "30"), (&RENEW, "on")],
     configure: |params, setup| Settings::from_params(params).configure(setup),
+    connection: CONNECTION,
     rules: |_| Vec::new(),
     fields: &[
         Field::new(

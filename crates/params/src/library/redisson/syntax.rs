@@ -5,11 +5,13 @@ use std::ops::RangeInclusive;
 use crate::library::schedulers;
 use crate::library::syntax::Site::{Annotation, Argument, Call, EmptyCall, Named, Positional};
 use crate::library::syntax::{
-    ConfigSyntax, Dialect, ExternalSetting, LockSyntax, OptionSyntax, Reach, Template, Unmodeled,
-    ValueSyntax,
+    ConfigSyntax, Derivation, Dialect, ExternalSetting, LockSyntax, OptionSyntax, Reach, Template,
+    Unmodeled, ValueSyntax,
 };
 use crate::params::Params;
-use crate::schema::{LEASE, MAX_WAIT, RENEW, UNLOCK};
+use crate::schema::{
+    LEASE, MAX_WAIT, RENEW, RENEW_RETRY, REQUEST_TIMEOUT, SILENCE_TIMEOUT, UNLOCK,
+};
 
 /// The types and methods that yield an `RLock`. The JDK’s locks have methods of the same names.
 const RECEIVERS: &[&str] = &["RLock", "getLock", "getFairLock", "getFencedLock", "getSpinLock"];
@@ -32,18 +34,39 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
     shared_options: schedulers::SPRING,
     clients: &["Redisson.create"],
     excerpt_markers: &["setLockWatchdogTimeout", "lockWatchdogTimeout"],
+    connections: &["Redisson.create"],
+    tuning: &[(
+        &SILENCE_TIMEOUT,
+        "Call setPingConnectionInterval(1000) in the server’s configuration.",
+    )],
     options: &[
+        OptionSyntax::of_connection(
+            "the client’s retries",
+            &RENEW_RETRY,
+            ValueSyntax::Opaque("these retries decide when the watchdog renews again"),
+            &[Call(".setRetryAttempts"), Call(".setRetryDelay"), Call(".setRetryInterval")],
+        ),
+        OptionSyntax::of_connection(
+            "setTimeout()",
+            &REQUEST_TIMEOUT,
+            ValueSyntax::MILLIS,
+            &[Argument(".setTimeout")],
+        )
+        .requiring(&["server()", "servers()"]),
+        OptionSyntax::of_connection(
+            "pingConnectionInterval",
+            &SILENCE_TIMEOUT,
+            ValueSyntax::MILLIS,
+            &[Argument("setPingConnectionInterval"), Named("pingConnectionInterval")],
+        )
+        .zero_selects("none")
+        .derived(Derivation::Scaled { factor: 2.0, min: 0.0 }),
         OptionSyntax::adding("readLock()", Unmodeled::ReadLock, &[Call(".readLock")])
             .reaching(Reach::Factory),
         OptionSyntax::adding("getFairLock()", Unmodeled::Succession, &[Call(".getFairLock")])
             .reaching(Reach::Factory),
         OptionSyntax::adding("getSpinLock()", Unmodeled::Succession, &[Call(".getSpinLock")])
             .reaching(Reach::Factory),
-        OptionSyntax::adding(
-            "the client’s retries",
-            Unmodeled::Timeouts,
-            &[Call(".setRetryAttempts"), Call(".setRetryDelay"), Call(".setRetryInterval")],
-        ),
         OptionSyntax::new(
             "leaseTime",
             &LEASE,

@@ -21,13 +21,21 @@ const lease = __LEASE__
 func newRedsync(addrs []string) *redsync.Redsync {
 	var pools []redsyncredis.Pool
 	for _, addr := range addrs {
+		// if tuned: request-timeout
 		// Fail fast, because redsync waits for every server while the lease elapses.
+		// endif
 		pools = append(pools, goredis.NewPool(redis.NewClient(&redis.Options{
+			// if tuned: request-timeout
 			Addr:          addr,
 			DialTimeout:   500 * time.Millisecond,
 			ReadTimeout:   500 * time.Millisecond,
+			// else
+			Addr: addr,
+			// endif
+			// if tuned: request-retries
 			DialerRetries: 1,  // One attempt.
 			MaxRetries:    -1, // No retries.
+			// endif
 		})))
 	}
 	return redsync.New(pools...)
@@ -93,7 +101,12 @@ func renew(ctx context.Context, mutex *redsync.Mutex, onLost func(error)) {
 			onLost(fmt.Errorf("lock was lost: %w", err))
 			return
 		} else {
+			// if tuned: renew-retry
 			next = sent.Add(500 * time.Millisecond)
+			// else
+			<-ctx.Done() // The work stops when the lease expires.
+			return
+			// endif
 		}
 	}
 }

@@ -1,24 +1,24 @@
 //! redsync, a Redlock implementation for Go.
 //!
 //! A waiter makes 32 attempts, 50 to 250 ms apart (`redsync.go`, `NewMutex`). The example client
-//! renews from a separate goroutine and retries a failed renewal after 0.5 s. After many failures,
+//! renews from a separate goroutine. If tuned, it retries a failed renewal after 0.5 s. After many failures,
 //! go-redis tries to reconnect only once per second (`internal/pool`, `tryDial`).
 
 pub(super) mod syntax;
 
 use locksim_model::protocol::{
-    CleanupPolicy, ClientConnection, ClientRules, KeyClientRules, ReconnectBackoff, RenewalRetry,
-    RequestTimeout, Transport,
+    CleanupPolicy, ClientConnection, ClientRules, ExponentialBackoff, KeyClientRules,
+    ReconnectBackoff, RenewalRetry, RequestTimeout, Resends, Transport,
 };
 use locksim_model::{AbortPolicy, Duration, Service, ServiceKind, Setup};
 
 use super::settings::abort_on;
 use super::{
-    ExampleClient, Field, FieldCondition, Language, LibraryId, LibraryNote, LibrarySpec,
-    LogMessage, NoteTopic, Remedy, Renewer, SymptomId, Unit, Variant,
+    ConnectionProfile, ConnectionSpec, ExampleClient, Field, FieldCondition, Language, LibraryId,
+    LibraryNote, LibrarySpec, LogMessage, NoteTopic, Remedy, Renewer, SymptomId, Unit, Variant,
 };
-use crate::Params;
 use crate::schema::{LEASE, NODES, RENEW, RETRY, TRIES};
+use crate::{ConnectionParams, Params, RenewRetry};
 
 /// The options of `NewMutex`, and the number of Redis servers.
 struct Settings {
@@ -41,13 +41,6 @@ impl Settings {
     }
 
     fn configure(&self, setup: &mut Setup) {
-        setup.connection = Some(ClientConnection {
-            transport: Transport::ReplacedOnTimeout,
-            request_timeout: RequestTimeout::After(Duration::from_millis(500)),
-            reconnect: ReconnectBackoff::uniform(Duration::ZERO..=Duration::from_secs(1)),
-            renewal_retry: RenewalRetry::After(Duration::from_millis(1_500)),
-            ..setup.client_connection()
-        });
         if let Service::Redlock(service) = &mut setup.service {
             service.lease = self.expiry;
             service.polling.max_attempts = self.tries;
@@ -64,6 +57,48 @@ impl Settings {
     }
 }
 
+/// What go-redis is certain to resend. A retry opens a new connection, and an error while it does is
+/// final, although it dials five times, 0.1 s apart. The context of an attempt to lock ends sooner.
+const RESENDS: Resends = Resends {
+    after_timeout: 1,
+    after_error: 4,
+    backoff: ExponentialBackoff::constant(Duration::from_millis(100)),
+    includes_acquire: false,
+};
+
+/// The defaults of go-redis (`options.go`, `Options.init`). The renewal loop is the user's own.
+const CONNECTION: ConnectionSpec = ConnectionSpec {
+    defaults: |_| ConnectionParams {
+        request_timeout: Some(RequestTimeout::After(Duration::from_secs(5))),
+        request_retries: Some(3),
+        renew_retry: Some(RenewRetry::Never),
+        ..ConnectionParams::AUTO
+    },
+    adapt: |_, settings, connection| ClientConnection {
+        transport: Transport::ReplacedOnTimeout,
+        reconnect: ReconnectBackoff::uniform(Duration::ZERO..=Duration::from_secs(1)),
+        resends: if settings.request_retries == Some(0) { Resends::NONE } else { RESENDS },
+        renewal_retry: match connection.renewal_retry {
+            RenewalRetry::OnTimeout => RenewalRetry::After(Duration::from_millis(1_500)),
+            other => other,
+        },
+        ..connection
+    },
+    tuned: ConnectionParams {
+        request_timeout: Some(RequestTimeout::After(Duration::from_millis(500))),
+        request_retries: Some(0),
+        renew_retry: Some(RenewRetry::Prompt),
+        ..ConnectionParams::AUTO
+    },
+    profiles: &[ConnectionProfile {
+        name: "go-redis 9.7",
+        defaults: ConnectionParams {
+            request_timeout: Some(RequestTimeout::After(Duration::from_secs(3))),
+            ..ConnectionParams::AUTO
+        },
+    }],
+};
+
 const BEHAVIOR: &str = "A waiter returns an error when it runs out of attempts, after about 5 s \
     by default. The lock is renewed only when you call Extend().";
 
@@ -74,7 +109,7 @@ pub const UNMODELED_OPTIONS: &[&str] = &[
     "WithTimeoutFactor",
     "WithFailFast",
     "WithSetNXOnExtend",
-    "go-redis’s timeouts and retries",
+    "go-redis’s options other than ReadTimeout and MaxRetries",
     "a deadline on the context",
 ];
 
@@ -89,6 +124,7 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     renewer: Renewer::Application,
     defaults: &[(&LEASE, "8"), (&TRIES, "32"), (&RETRY, "150"), (&NODES, "1")],
     configure: |params, setup| Settings::from_params(params).configure(setup),
+    connection: CONNECTION,
     rules: |_| Vec::new(),
     fields: &[
         Field::new("WithExpiry", &LEASE, Unit::GoSeconds),

@@ -1,12 +1,12 @@
 //! How redsync is configured in code.
 
 use crate::library::schedulers;
-use crate::library::syntax::Site::{Argument, Call, Mention};
+use crate::library::syntax::Site::{Argument, Call, Keyword, Mention};
 use crate::library::syntax::{
     ConfigSyntax, Dialect, ExternalSetting, LockSyntax, OptionSyntax, Reach, Template, Unmodeled,
     ValueSyntax,
 };
-use crate::schema::{LEASE, RENEW, RETRY, TRIES};
+use crate::schema::{LEASE, RENEW, RENEW_RETRY, REQUEST_RETRIES, REQUEST_TIMEOUT, RETRY, TRIES};
 
 pub static SYNTAX: ConfigSyntax = ConfigSyntax {
     package: &["redsync"],
@@ -17,17 +17,41 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
         ..LockSyntax::new(".NewMutex")
     }],
     excerpt_markers: &["redsync.WithExpiry", "redsync.WithTries"],
+    connections: &["redis.Options", "goredislib.Options", "redis.UniversalOptions"],
+    tuning: &[
+        (&REQUEST_TIMEOUT, "In redis.Options, set DialTimeout and ReadTimeout to 0.5 s."),
+        (&REQUEST_RETRIES, "In redis.Options, set MaxRetries to -1 and DialerRetries to 1."),
+        (&RENEW_RETRY, "In your renewal loop, try again 0.5 s after a renewal that has failed."),
+    ],
     options: &[
+        OptionSyntax::of_connection(
+            "go-redis’s ReadTimeout",
+            &REQUEST_TIMEOUT,
+            ValueSyntax::NANOS,
+            &[
+                Keyword { call: "Options", name: "ReadTimeout" },
+                Keyword { call: "UniversalOptions", name: "ReadTimeout" },
+            ],
+        )
+        .zero_selects("auto")
+        .unset_means(&REQUEST_TIMEOUT, "none"),
+        OptionSyntax::of_connection(
+            "go-redis’s MaxRetries",
+            &REQUEST_RETRIES,
+            ValueSyntax::Count,
+            &[
+                Keyword { call: "Options", name: "MaxRetries" },
+                Keyword { call: "UniversalOptions", name: "MaxRetries" },
+            ],
+        )
+        .zero_selects("auto")
+        .unset_means(&REQUEST_RETRIES, "0"),
         OptionSyntax::adding(
             "the backoff",
             Unmodeled::Backoff,
             &[Call("WithRetryDelay"), Call("WithRetryDelayFunc")],
         ),
-        OptionSyntax::adding(
-            "WithTimeoutFactor",
-            Unmodeled::Timeouts,
-            &[Call("WithTimeoutFactor")],
-        ),
+        OptionSyntax::adding("WithTimeoutFactor", Unmodeled::Backoff, &[Call("WithTimeoutFactor")]),
         OptionSyntax::adding(
             "the extension",
             Unmodeled::RenewalOptions,
@@ -36,12 +60,7 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
         OptionSyntax::new("WithExpiry", &LEASE, ValueSyntax::NANOS, &[Argument("WithExpiry")]),
         OptionSyntax {
             yields_to: &["TryLock()"],
-            ..OptionSyntax::new(
-                "WithTries",
-                &TRIES,
-                ValueSyntax::Attempts,
-                &[Argument("WithTries")],
-            )
+            ..OptionSyntax::new("WithTries", &TRIES, ValueSyntax::Count, &[Argument("WithTries")])
         },
         OptionSyntax {
             unless: &[".lock()", ".lockcontext("],

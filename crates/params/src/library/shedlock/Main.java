@@ -203,7 +203,11 @@ public class Main {
         return scheduler;
     }
 
+    // if tuned: request-timeout
     /** Has no pool and short timeouts, so an outage fails a statement within 1 s. */
+    // else
+    /** Has no pool, and the timeouts of the driver. */
+    // endif
     private static DataSource dataSource() {
         var source = new PGSimpleDataSource();
         source.setUrl("jdbc:postgresql://" + Harness.SERVERS + "/postgres");
@@ -211,8 +215,10 @@ public class Main {
         source.setCurrentSchema("jobs");
         source.setApplicationName(Harness.CLIENT);
         source.setSslMode("disable");
+        // if tuned: request-timeout
         source.setConnectTimeout(1);
         source.setSocketTimeout(1);
+        // endif
         return source;
     }
 

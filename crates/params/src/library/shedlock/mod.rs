@@ -15,14 +15,11 @@ use locksim_model::{Duration, Service, ServiceKind, Setup, Workload};
 
 use super::settings::{Relation, Rule};
 use super::{
-    ExampleClient, Field, FieldCondition, Language, LibraryId, LibrarySpec, LogMessage, Remedy,
-    Renewer, SymptomId, Unit, Variant,
+    ConnectionSpec, ExampleClient, Field, FieldCondition, Language, LibraryId, LibrarySpec,
+    LogMessage, Remedy, Renewer, SymptomId, Unit, Variant,
 };
-use crate::Params;
 use crate::schema::{DB_TIME, EVERY, HOLD, LEASE, RENEW, SCHEDULE, WORKLOAD};
-
-/// The connection and socket timeouts of the example client.
-const STATEMENT_TIMEOUT: Duration = Duration::from_secs(1);
+use crate::{ConnectionParams, Params};
 
 /// The attributes of `@SchedulerLock`, and the configuration of the lock provider.
 struct Settings {
@@ -44,12 +41,6 @@ impl Settings {
     }
 
     fn configure(&self, setup: &mut Setup) {
-        setup.connection = Some(ClientConnection {
-            transport: Transport::PerRequest,
-            request_timeout: RequestTimeout::After(STATEMENT_TIMEOUT),
-            renewal_retry: RenewalRetry::Never,
-            ..setup.client_connection()
-        });
         if let Service::ShedLock(service) = &mut setup.service {
             service.lease = self.lock_at_most_for;
             service.uses_db_time = self.using_db_time;
@@ -77,17 +68,35 @@ impl Settings {
     }
 }
 
+/// A JDBC driver sets no `socketTimeout` by default.
+const CONNECTION: ConnectionSpec = ConnectionSpec {
+    defaults: |_| ConnectionParams {
+        request_timeout: Some(RequestTimeout::NONE),
+        ..ConnectionParams::AUTO
+    },
+    adapt: |_, _, connection| ClientConnection {
+        transport: Transport::PerRequest,
+        renewal_retry: RenewalRetry::Never,
+        ..connection
+    },
+    tuned: ConnectionParams {
+        request_timeout: Some(RequestTimeout::After(Duration::from_secs(1))),
+        ..ConnectionParams::AUTO
+    },
+    profiles: &[],
+};
+
 const BEHAVIOR: &str = "Each instance makes one attempt when its schedule fires. With \
     fixedRate or fixedDelay, the instances fire at unrelated times, so the scheduler skew can be \
     almost a whole period. Only \
     KeepAliveLockProvider renews the lock, and it stops permanently after one failure. Set \
     usingDbTime(). Otherwise, a fast clock can expire the lock early. With it, the first renewal \
     ends lockAtLeastFor, which the model leaves out, so keep that within half of lockAtMostFor. \
-    The model assumes that a statement fails within a second if the database is unavailable. An \
+    The expiry is fixed before the statement is sent, so a slow one uses up lockAtMostFor. An \
     instance that stalls between its statement and COMMIT blocks all others, which is not modeled \
     either; limit that with idle_in_transaction_session_timeout.";
 
-pub const UNMODELED_OPTIONS: &[&str] = &["initialDelay", "zone", "the DataSource’s timeouts"];
+pub const UNMODELED_OPTIONS: &[&str] = &["initialDelay", "zone", "the pool’s timeouts"];
 
 pub static LIBRARY: LibrarySpec = LibrarySpec {
     id: LibraryId::ShedLock,
@@ -100,6 +109,7 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     renewer: Renewer::Component("KeepAliveLockProvider"),
     defaults: &[(&WORKLOAD, "cron"), (&LEASE, "10m"), (&EVERY, "1h")],
     configure: |params, setup| Settings::from_params(params).configure(setup),
+    connection: CONNECTION,
     rules: |params| Settings::from_params(params).rules(),
     fields: &[
         Field::new("lockAtMostFor", &LEASE, Unit::Iso8601).without_default(),

@@ -1,12 +1,12 @@
 //! How ShedLock is configured in code.
 
 use crate::library::schedulers;
-use crate::library::syntax::Site::{Call, Keyword, Named, Positional};
+use crate::library::syntax::Site::{Argument, Call, Keyword, Named, Positional};
 use crate::library::syntax::{
     ConfigSyntax, Dialect, ExternalSetting, LockScope, LockSyntax, OptionSyntax, Reach, Template,
     Unmodeled, ValueSyntax,
 };
-use crate::schema::{DB_TIME, EVERY, HOLD, LEASE, RENEW, SCHEDULE};
+use crate::schema::{DB_TIME, EVERY, HOLD, LEASE, RENEW, REQUEST_TIMEOUT, SCHEDULE};
 
 pub static SYNTAX: ConfigSyntax = ConfigSyntax {
     package: &["shedlock", "schedulerlock", "lockatmostfor"],
@@ -17,7 +17,19 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
     providers: &["KeepAliveLockProvider", "the lock provider"],
     default_provider: JDBC_PROVIDER,
     excerpt_markers: &["lockAtMostFor", "lockAtLeastFor", "defaultLockAtMostFor"],
+    tuning: &[(
+        &REQUEST_TIMEOUT,
+        "Give the lock provider’s DataSource a socketTimeout and a connection timeout of 1 s.",
+    )],
     options: &[
+        OptionSyntax::of_connection(
+            "setSocketTimeout()",
+            &REQUEST_TIMEOUT,
+            ValueSyntax::SECONDS,
+            &[Argument(".setSocketTimeout")],
+        )
+        .requiring(&["pgsimpledatasource"])
+        .zero_selects("none"),
         OptionSyntax::new(
             "lockAtMostFor",
             &LEASE,

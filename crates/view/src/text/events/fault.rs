@@ -2,6 +2,7 @@
 
 use locksim_analysis::annotation::{FaultAnnotation, PausePhase, Reachability, ResumeState};
 use locksim_analysis::run::DelayedMessage;
+use locksim_model::event::DisconnectionCause;
 use locksim_model::fault::{ClockDirection, Ppm};
 use locksim_model::protocol::Transport;
 use locksim_model::service::LeaseClock;
@@ -83,6 +84,10 @@ impl Narrator<'_> {
                     )
                 }
             }
+            FaultAnnotation::StillDisconnected { cause, duration } => {
+                describe_disconnection(me, cause, duration)
+            }
+            FaultAnnotation::Reconnected => format!("Client {me} has a new connection."),
             FaultAnnotation::ClockChanged { direction, by, rate } => {
                 self.log_clock_change(me, direction, by, rate)
             }
@@ -150,6 +155,7 @@ impl Narrator<'_> {
             }
             FaultAnnotation::Hung
             | FaultAnnotation::HangEnded
+            | FaultAnnotation::Reconnected
             | FaultAnnotation::ReleaseFailed { .. }
             | FaultAnnotation::ShutDown { .. }
             | FaultAnnotation::MessageDelayed { .. } => self.log_fault(me, annotation),
@@ -170,6 +176,12 @@ impl Narrator<'_> {
                         spell_number(count)
                     ),
                 }
+            }
+            FaultAnnotation::StillDisconnected { cause: DisconnectionCause::Backoff, .. } => {
+                format!("Client {me} is still waiting to reconnect.")
+            }
+            FaultAnnotation::StillDisconnected { cause: DisconnectionCause::Silence, .. } => {
+                format!("Client {me} still uses its silent connection.")
             }
             FaultAnnotation::ClockChanged { direction, by, .. } => {
                 format!("{me}’s clock is set {} by {}.", direction.keyword(), format_duration(by))
@@ -209,5 +221,22 @@ impl Narrator<'_> {
                 "{change}. This has no effect because its lease is timed by a monotonic clock."
             ),
         }
+    }
+}
+
+/// Says why a client has no working connection when an outage is over, and for how long.
+fn describe_disconnection(
+    me: ClientId,
+    cause: DisconnectionCause,
+    duration: Option<Duration>,
+) -> String {
+    match (cause, duration.map(format_duration)) {
+        (DisconnectionCause::Backoff, Some(wait)) => format!(
+            "{me}’s attempts to reconnect have failed, so it waits another {wait} before the next one."
+        ),
+        (DisconnectionCause::Silence, Some(wait)) => {
+            format!("{me}’s connection is still silent, and replacing it takes another {wait}.")
+        }
+        (_, None) => format!("{me}’s connection is still silent, and nothing ever replaces it."),
     }
 }

@@ -4,6 +4,7 @@ use locksim_analysis::annotation::OmissionKind;
 use locksim_model::activity::Blocker;
 use locksim_model::causes::{Denial, FailedMessages};
 use locksim_model::fact::{MessageFate, MessageHeader};
+use locksim_model::protocol::Transport;
 use locksim_model::{FaultKind, Trace};
 
 use crate::text::faults::{fault_noun, message_name};
@@ -62,6 +63,13 @@ fn describe_streak(streak: FailedMessages, trace: &Trace) -> String {
         MessageFate::Dropped if kind == FaultKind::MessageLoss => {
             "is lost on the silent connection".into()
         }
+        MessageFate::Dropped | MessageFate::Disconnected if kind == FaultKind::DroppingOutage => {
+            "is lost on the silent connection".into()
+        }
+        MessageFate::Disconnected => "is held up for lack of a connection".into(),
+        MessageFate::Unanswered if is_held_by_outage(streak, trace) => {
+            format!("is left waiting by the {fault}")
+        }
         MessageFate::Dropped | MessageFate::Unanswered => format!("is lost in the {fault}"),
         MessageFate::Refused => format!("is refused during the {fault}"),
         MessageFate::Misdirected => "is sent to the old primary".into(),
@@ -73,4 +81,11 @@ fn describe_streak(streak: FailedMessages, trace: &Trace) -> String {
         String::new()
     };
     format!("{message} {fate}{repeats}.")
+}
+
+/// Returns whether the messages of a streak wait for the end of an outage, instead of being lost.
+fn is_held_by_outage(streak: FailedMessages, trace: &Trace) -> bool {
+    streak.fate == MessageFate::Unanswered
+        && trace.causes[streak.fault].fault.kind == FaultKind::Outage
+        && trace.setup.client_connection().transport != Transport::Ideal
 }

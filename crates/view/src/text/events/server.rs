@@ -3,6 +3,7 @@
 use locksim_analysis::annotation::ServerAnnotation;
 use locksim_analysis::run::DisplacedHolder;
 use locksim_model::protocol::Protocol;
+use locksim_model::protocol::Transport;
 use locksim_model::service::LeaseClock;
 use locksim_model::{ClientId, Duration, OutageMode, ServerId};
 
@@ -79,7 +80,18 @@ impl Narrator<'_> {
             ServerAnnotation::Up => format!("{name} is back up."),
             ServerAnnotation::OutageBegan { mode, duration, .. } => {
                 let effect = match mode {
-                    OutageMode::Hang => "Requests hang and never get a reply.",
+                    OutageMode::Drop if !profile.has_lease() => {
+                        "Its host is replaced, which ends every session."
+                    }
+                    OutageMode::Hang | OutageMode::Drop
+                        if self.setup.client_connection().transport == Transport::Ideal =>
+                    {
+                        "Requests hang and never get a reply."
+                    }
+                    OutageMode::Hang => "Requests hang until it is back.",
+                    OutageMode::Drop => {
+                        "A connection that carries a request now stays silent for good."
+                    }
                     OutageMode::Refuse if !profile.has_lease() => {
                         "Connections are reset, and new ones are refused."
                     }
@@ -175,6 +187,12 @@ impl Narrator<'_> {
             }
             ServerAnnotation::OutageBegan { mode, displaced, .. } => match (mode, displaced) {
                 (OutageMode::Hang, _) => format!("{backend} is unavailable, and requests hang."),
+                (OutageMode::Drop, Some(displaced)) => {
+                    format!("{service}’s host is replaced, which ends {}’s lock.", displaced.client)
+                }
+                (OutageMode::Drop, None) => {
+                    format!("{backend} is unavailable, and its connections go silent.")
+                }
                 (OutageMode::LoseState, Some(displaced)) => {
                     format!("{service} restarts and loses {}’s lock.", displaced.client)
                 }

@@ -207,7 +207,8 @@ pub fn tenure_end(run: &Run, tenure: &Tenure) -> Option<LabelVariants> {
         }
         (LockEndReason::Released, _) => label_variants(["released"]),
         (LockEndReason::StateLost, Some(EndingFault::Removal(fault)))
-            if run.trace.causes[fault].fault.kind == FaultKind::RefusingOutage =>
+            if [FaultKind::RefusingOutage, FaultKind::DroppingOutage]
+                .contains(&run.trace.causes[fault].fault.kind) =>
         {
             label_variants(["lost as the connection is reset", "connection reset", "lock lost"])
         }

@@ -3,7 +3,9 @@
 use locksim_analysis::Run;
 use locksim_analysis::run::{Interval, NEVER, ServiceFault, Tenure};
 use locksim_model::causes::FailedMessages;
+use locksim_model::event::DisconnectionCause;
 use locksim_model::fact::{MessageFate, MessageHeader, MessageTopic};
+use locksim_model::protocol::Transport;
 use locksim_model::{ClientId, Route, ServiceKind, Setup};
 
 use super::LabelVariants;
@@ -20,6 +22,18 @@ pub fn partition(client: ClientId, service: ServiceKind, span: Interval) -> Labe
     }
     variants.extend([effect, format!("{client} is partitioned"), "partition".into()]);
     variants
+}
+
+/// Labels the time after an outage in which a client still has no working connection.
+pub fn disconnection(client: ClientId, cause: DisconnectionCause) -> LabelVariants {
+    match cause {
+        DisconnectionCause::Backoff => {
+            vec![format!("{client} waits to reconnect"), format!("{client}’s backoff")]
+        }
+        DisconnectionCause::Silence => {
+            vec![format!("{client}’s connection stays silent"), "still silent".into()]
+        }
+    }
 }
 
 /// Labels a server that a client cannot reach.
@@ -55,7 +69,14 @@ pub fn lost_messages(streak: &FailedMessages, setup: &Setup) -> LabelVariants {
         ) => ["request", "requests"],
     };
     let (noun, verb) = if streak.is_repeated { (many, "are") } else { (one, "is") };
-    let fate = if streak.fate == MessageFate::Refused { "refused" } else { "lost" };
+    let fate = match streak.fate {
+        MessageFate::Refused => "refused",
+        MessageFate::Disconnected => "stuck",
+        MessageFate::Unanswered if setup.client_connection().transport != Transport::Ideal => {
+            "stuck"
+        }
+        _ => "lost",
+    };
     let subject = match route {
         Route::FromService(_) | Route::FromStorage => format!("the {noun} to {client}"),
         Route::ToService(_) | Route::ToStorage => format!("{client}’s {noun}"),

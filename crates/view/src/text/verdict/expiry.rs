@@ -1,6 +1,7 @@
 //! The step that says why a lease expires. Its text still needs an initial capital and a final period.
 
 use locksim_analysis::explanation::{ExpiryCause, ExpiryTimer, ExpiryTiming, ReleaseRetries};
+use locksim_model::event::DisconnectionCause;
 use locksim_model::protocol::RenewalRetry;
 use locksim_model::{ClientId, FaultKind};
 
@@ -74,7 +75,8 @@ impl VerdictWriter<'_> {
             (MinimumHold, ..) => format!("{reason}, and before that {expires}"),
             (Unused, ..) => format!("{reason}, which blocks every client until {expires}"),
             (
-                Silenced(_) | Remainder(..) | NoRetry(_) | GivenUp | SlowRenewal | WriteInFlight,
+                Silenced(_) | Remainder(..) | NoRetry(_) | StillDisconnected(_) | GivenUp
+                | SlowRenewal | WriteInFlight,
                 ..,
             ) => format!("{reason}, so {expires}"),
         };
@@ -126,6 +128,9 @@ impl VerdictWriter<'_> {
                     fault_noun(kind)
                 )
             }
+            StillDisconnected(cause) => {
+                format!("the outage is over, but {holder} {}", still_disconnected(cause))
+            }
             GivenUp => {
                 format!("{holder}’s {renewer} has given up on the lock and no longer renews it")
             }
@@ -166,6 +171,14 @@ impl VerdictWriter<'_> {
             ),
             Unused => format!("{holder} does not learn in time that it has the lock"),
         }
+    }
+}
+
+/// Says what a client does that has no working connection after an outage.
+pub(super) fn still_disconnected(cause: DisconnectionCause) -> &'static str {
+    match cause {
+        DisconnectionCause::Backoff => "is still waiting out its reconnect backoff",
+        DisconnectionCause::Silence => "still uses a connection that has gone silent",
     }
 }
 

@@ -7,6 +7,7 @@ use locksim_analysis::explanation::{
 use locksim_analysis::run::NEVER;
 use locksim_model::causes::ObservedFault;
 use locksim_model::protocol::Protocol;
+use locksim_model::protocol::Transport;
 
 use locksim_model::{ClientId, Extent, FaultKind, OutageMode, Target};
 
@@ -307,6 +308,15 @@ impl VerdictWriter<'_> {
                 format!(
                     "{holder} acquires the lock, {work} and releases the lock after {}",
                     format_approx(held)
+                )
+            }
+            // A real connection may only hold the release back.
+            LockEnd::ReleasedLate(fault)
+                if self.setup.client_connection().transport != Transport::Ideal =>
+            {
+                format!(
+                    "{holder}’s release gets through only after the {}, in time for the next job",
+                    fault_noun(fault)
                 )
             }
             LockEnd::ReleasedLate(fault) => format!(

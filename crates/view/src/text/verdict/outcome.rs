@@ -5,10 +5,13 @@ use locksim_analysis::explanation::{
     Ending, Missed, NearMissReason, Rival, RivalAction, SkipCause, Takeover, TakeoverDelay,
     TokenPair, WorkStopReason, WriterState,
 };
+use locksim_analysis::run::NEVER;
 use locksim_model::activity::Blocker;
 use locksim_model::event::SkipReason;
+use locksim_model::protocol::Transport;
 use locksim_model::{ClientId, Duration, FaultKind, StorageCheckKind, Time};
 
+use super::expiry::still_disconnected;
 use super::{VerdictWriter, sentence};
 use crate::text::names::{join_with_and, sentence_case};
 use crate::text::phrases::{describe_rejection, format_approx, format_duration, next_token_suffix};
@@ -81,6 +84,13 @@ impl VerdictWriter<'_> {
                     format!("{client}’s entry has not expired yet")
                 };
                 format!("{survival}, and the lock goes to a client that has given up")
+            }
+            Rival::WaitsForever
+                if self.run.disconnections(client).any(|(span, _)| span.to == NEVER) =>
+            {
+                format!(
+                    "{client}’s connection stays silent, and nothing replaces it, so it never acquires the lock"
+                )
             }
             Rival::WaitsForever => format!("{client} requests the lock, but never succeeds"),
         }
@@ -233,7 +243,15 @@ impl VerdictWriter<'_> {
             client.to_string()
         };
         let predecessor = takeover.predecessor;
+        // A real connection may only hold the release back.
+        let is_retried = self.setup.client_connection().transport == Transport::Ideal;
         let release = |wait: Option<String>| match wait {
+            None if !is_retried => {
+                format!("once {backend} is back, {predecessor}’s release gets through, and {who}")
+            }
+            Some(wait) if !is_retried => format!(
+                "{predecessor}’s release gets through after {backend} is back. After waiting {wait}, {who}"
+            ),
             None => {
                 format!(
                     "once {backend} is back, the next retry of {predecessor}’s release gets through, and {who}"
@@ -556,6 +574,10 @@ impl VerdictWriter<'_> {
             (WorkStopReason::Notified, _) => {
                 format!("its next request to {backend} shows that the lock is lost")
             }
+            (WorkStopReason::StillDisconnected(cause), _) => format!(
+                "its time to renew is up. The outage is over by then, but it {}",
+                still_disconnected(cause)
+            ),
             (WorkStopReason::Errors, _) => "its watch of the lock fails".into(),
             (WorkStopReason::Disconnected, _) => format!("it is disconnected from {backend}"),
             (WorkStopReason::NoReply, _) => "storage does not reply to its write".into(),

@@ -80,7 +80,10 @@ fn fenced_read_shows_its_token_next_to_other_tokens() {
 #[test]
 fn label_after_outage_does_not_mention_earlier_renewals() {
     for width in WIDTHS {
-        let diagram = draw("library=client-go&scenario=outage&pause=60", width);
+        let diagram = draw(
+            "library=client-go&request-timeout=half&silence-timeout=0&scenario=outage&outage-mode=drop&pause=60",
+            width,
+        );
         // A label at the start of the bar is indented by 8 px.
         let after_renewals =
             x_at(&diagram, 2_370).max(x_at(&diagram, 60) + 8.5)..x_at(&diagram, 87_000);

@@ -127,7 +127,7 @@ impl Subject<'_> {
 /// Runs with claims that few random ones have.
 const RARE: [&str; 14] = [
     "service=kubernetes&scenario=delay&renew=on&latency=3092",
-    "library=redsync&nodes=5&workload=leader&scenario=custom&retry=20000&faults=stop:A:3,crash:redis5:0",
+    "library=redsync&request-timeout=0.5&request-retries=0&renew-retry=prompt&nodes=5&workload=leader&scenario=custom&retry=20000&faults=stop:A:3,crash:redis5:0",
     "lease=1.079504&pause=1.75&check=on&abort=on&work=1.75&latency=179.882&jitter=95&worst-backoff=on",
     "service=shedlock&scenario=custom&lease=70&renew=work&work=300&faults=split:A:acquired~1.75,split:A:acquired~0.15:12,lose:A-service:work~2&lag=0",
     "service=redlock&scenario=custom&faults=delay:A-service:read:13.75,crash:redis5:read~0.05,delay:service-A:read~0.1:8.5",

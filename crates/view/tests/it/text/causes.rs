@@ -122,6 +122,7 @@ fn phrases_for(cause: Cause, run: &Run) -> Vec<String> {
                 &["fails over", "loses its leader", "loses its master"]
             }
             FaultKind::Outage | FaultKind::StateLossOutage => &["is down", "is unresponsive"],
+            FaultKind::DroppingOutage => &["goes silent"],
             FaultKind::RefusingOutage => &["refuses requests"],
             FaultKind::Hang => &["hangs"],
             FaultKind::Shutdown => &["shut down"],

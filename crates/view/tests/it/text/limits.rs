@@ -47,7 +47,7 @@ fn leader_trades_failover_time_for_outage_tolerance() {
 fn lock_without_expiry_tolerates_any_pause_but_no_crash() {
     assert_eq!(
         answers("service=redis&lease=none")[..3],
-        ["unlimited", "none, if the service restarts", "unbounded"]
+        ["unlimited", "none if the service restarts, and unlimited otherwise", "unbounded"]
     );
 }
 
@@ -70,6 +70,6 @@ fn caveats_mention_jitter_for_kubernetes() {
 fn outage_tolerance_without_expiry_mentions_restart() {
     assert_eq!(
         answers("library=redis-py&work=7&scenario=outage&outage-mode=forget&pause=1")[1],
-        "none, if the service restarts"
+        "none if the service restarts, and unlimited otherwise"
     );
 }

@@ -1,6 +1,8 @@
 //! Tests that each setting in the summary is the one with which the run is simulated.
 
-use locksim_model::protocol::{Protocol, ReleaseMode, RenewMode};
+use locksim_model::protocol::{
+    Protocol, ReconnectBackoff, ReleaseMode, RenewMode, RenewalRetry, RequestTimeout, Transport,
+};
 use locksim_model::{
     AbortPolicy, Backoff, ClientSetup, Duration, JobTrigger, RenewalPolicy, Service, Setup,
     StorageCheck, Workload,
@@ -20,6 +22,7 @@ fn is_true(key: &str, sentence: &str, setup: &Setup) -> bool {
     let mut clients = setup.clients.iter().skip(usize::from(says("Other clients")));
     let mut all = |holds: &dyn Fn(&ClientSetup) -> bool| clients.all(holds);
     let profile = setup.profile();
+    let connection = setup.client_connection();
     let keys = if let Protocol::Keys(rules) = profile.protocol { Some(rules) } else { None };
     match (key, setup.service) {
         (name::WORK, _) => all(&|client| states(Some(client.work))),
@@ -44,6 +47,36 @@ fn is_true(key: &str, sentence: &str, setup: &Setup) -> bool {
         (name::DEADLINE, _) => states(setup.deadline),
         (name::RENEW_THRESHOLD, _) => states(setup.client_rules.keys().renewal_threshold),
         (name::WATCH_RETRY, _) => states(setup.client_connection().watch_retry),
+        (name::REQUEST_TIMEOUT, _) => match connection.request_timeout {
+            RequestTimeout::HalfDeadline => says("half of"),
+            // A half of no deadline is the least timeout, and Redisson's applies to its caller.
+            RequestTimeout::After(_) if connection.acquire_timeout.is_some() => {
+                states(connection.acquire_timeout) || says("never") || says("half of")
+            }
+            RequestTimeout::NONE => says("never"),
+            RequestTimeout::After(timeout) => states(Some(timeout)),
+        },
+        (name::SILENCE_TIMEOUT, _) => match connection.silence_timeout {
+            None => says("never") == (connection.transport == Transport::LongLived),
+            Some(timeout) => states(Some(timeout)) || (timeout.is_zero() && says("at once")),
+        },
+        (name::RECONNECT, _) => match connection.reconnect {
+            ReconnectBackoff::Exponential(backoff) => states(Some(backoff.longest)),
+            ReconnectBackoff::Uniform(backoff) => {
+                states(Some(backoff.longest()))
+                    || connection.transport == Transport::ReplacedOnTimeout
+            }
+        },
+        // Patroni's retries divide its deadline instead.
+        (name::REQUEST_RETRIES, Service::Etcd(_)) => {
+            connection.transport == Transport::ReplacedOnTimeout
+        }
+        (name::REQUEST_RETRIES, _) => says("do not") == (connection.resends.after_error == 0),
+        (name::RENEW_RETRY, _) => match connection.renewal_retry {
+            RenewalRetry::Never => says("never"),
+            RenewalRetry::AfterInterval | RenewalRetry::NextInterval(_) => says("one interval"),
+            _ => says("at once"),
+        },
         (name::UNLOCK, _) => setup.workload.releases_early(),
         (name::SHUTDOWN, _) => says("do not") != setup.releases_at_shutdown,
         (name::CLIENTS, _) => says(&format!(" {} ", setup.clients.count())),

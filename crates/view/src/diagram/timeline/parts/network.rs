@@ -3,7 +3,7 @@
 
 use locksim_analysis::run::Interval;
 use locksim_model::causes::FailedMessages;
-use locksim_model::{Route, Target};
+use locksim_model::{Route, Target, Time};
 
 use crate::diagram::collision::{LabelAnchor, ObstacleKind};
 use crate::diagram::geometry::{Point, Rect};
@@ -43,7 +43,42 @@ pub fn network(frame: &Frame) -> Drawing {
             drawing += lane.map(|lane| band(frame, lane, span, texts));
         }
     }
-    drawing + lost_messages(frame)
+    drawing + disconnections(frame) + lost_messages(frame)
+}
+
+/// Continues the band of an outage for as long as the holder still has no working connection.
+fn disconnections(frame: &Frame) -> Drawing {
+    let run = frame.run;
+    let mut drawing = Drawing::default();
+    let Some(lane) = frame.lanes.outage else { return drawing };
+    for outage in run.service_faults.iter().filter(|fault| fault.is_unavailability()) {
+        let Some(holder) = run.tenure_at(outage.span.from).map(|tenure| tenure.client) else {
+            continue;
+        };
+        let Some((span, cause)) =
+            run.disconnections(holder).find(|(span, _)| span.from == outage.span.to)
+        else {
+            continue;
+        };
+        let starts = run.service_faults.iter().map(|fault| fault.span.from);
+        let span =
+            Interval { to: starts.filter(|at| *at >= span.from).fold(span.to, Time::min), ..span };
+        if span.from >= span.to.min(frame.axis.end()) {
+            continue;
+        }
+
+        let texts = labels::disconnection(holder, cause);
+        let label = Label::in_bar(frame, texts, frame.area(lane, span), ColorRole::Foreground)
+            .sized(frame.row_font_size());
+        let below =
+            label.clone().at_y(lane.below()).between(frame.left, frame.right).max_offset(48.0);
+        let outline =
+            Style { fill: None, stroke: Some(Stroke::of_client(holder, 1.0)), transparency: 0 };
+        drawing += round_rect(Layer::Background, frame.visible_area(lane, span), 4.0, outline)
+            .since(frame, span.from)
+            + informative_label(Priority::Fault, vec![label, below]);
+    }
+    drawing
 }
 
 /// Draws a band with its label inside or, if crosses or a short span leave no room, next to it.
