@@ -24,8 +24,8 @@ export interface Keys {
   "pause"?: string | number;
   /** When client A pauses in the `pause` scenario, written like the start of a fault. With `auto`, it pauses shortly after it starts its work. */
   "pause-at"?: string | number;
-  /** How the service fails in the `outage` scenario: requests hang until the client times out, requests are refused immediately, or the servers restart and lose any state that they had not persisted. */
-  "outage-mode"?: "hang" | "refuse" | "forget";
+  /** How the service fails in the `outage` scenario: requests hang until the outage ends, connections are reset and refused, the connections that it hits stay silent while new ones work afterward, or the servers restart and lose any state that they had not persisted. On the ideal connection of a run without `library` or connection settings, a request that hangs is never answered, and `drop` is the same as `hang`. */
+  "outage-mode"?: "hang" | "refuse" | "drop" | "forget";
   /** @deprecated Use `outage-mode`. */
   "down"?: Keys["outage-mode"];
   /** Whether clients renew their lease while they work. `auto` follows the service’s standard client library. With `work`, a client stops renewing when it sends its write. In the `delay` scenario, `auto` does the same. If A works throughout a partition, it renews unless this is `off`. */
@@ -54,7 +54,7 @@ export interface Keys {
   "deadline"?: string | number;
   /** node-redlock’s `automaticExtensionThreshold`, in seconds. It has no effect if `interval` is set. */
   "renew-threshold"?: string | number;
-  /** Whether client-go’s leader election runs in a controller-runtime manager. The timing is the same, so this changes only the example code. */
+  /** Whether client-go’s leader election runs in a controller-runtime manager. A manager gives its requests a timeout of half the renewal deadline. */
   "manager"?: boolean | "on" | "off";
   /** Whether a client releases the lock after its write is confirmed, or as soon as it has sent the write. The latter is what happens inside a transaction. */
   "unlock"?: "confirmed" | "early";
@@ -88,6 +88,16 @@ export interface Keys {
   "lockdelay"?: Keys["lock-delay"];
   /** How long a Consul holder retries its watch after an error, before it reports the lock as lost, in seconds. That is `MonitorRetries` times `MonitorRetryTime` in Go, and 3 for `consul lock`. A holder also gives up when its renewals have failed for a whole TTL, and one that does not renew retries nothing. */
   "watch-retry"?: string | number;
+  /** How long a request may go unanswered, in seconds. `half` is half of the renewal deadline, but at least 1. For this and the next four parameters, `auto` is the library’s default. Without `library`, stating one of them replaces the ideal connection by that of the service’s usual client. */
+  "request-timeout"?: string | number;
+  /** How long a connection that has gone silent stays in use, in seconds. With 0, client-go replaces a connection as soon as a request on it times out, as it does with HTTP/1.1. */
+  "silence-timeout"?: string | number;
+  /** The longest backoff before a new connection, in seconds. The first delay, its growth and the jitter are the library’s. */
+  "reconnect"?: string | number;
+  /** How often the client itself resends a request that has failed. Patroni divides its deadline among the attempts, and `unlimited` stands for a single address with `use_proxies`. */
+  "request-retries"?: string | number;
+  /** What a renewal loop does after an error: it never tries again, waits for the next interval, or retries at once. */
+  "renew-retry"?: "auto" | "never" | "next" | "prompt";
   /** Whether ShedLock uses the database’s clock (`usingDbTime`) instead of each client’s clock. */
   "db-time"?: boolean | "on" | "off";
   /** @deprecated Use `db-time`. */

@@ -25,6 +25,7 @@ mod choices;
 mod comparison;
 mod comparison_target;
 mod connection;
+mod connection_params;
 mod durations;
 pub mod faults;
 mod keyword;
@@ -60,7 +61,7 @@ pub use comparison::EditSequence;
 pub use comparison_target::{
     ComparisonTarget, alternative_service, alternative_storage_check, swap_runs,
 };
-pub use connection::{CONNECTION_KEYS, ConnectionParams};
+pub use connection_params::ConnectionParams;
 pub use durations::{MINUTES_THRESHOLD, humanize_duration, parse_duration};
 pub use keyword::Keyword;
 use locksim_model::{Duration, StorageCheckKind};
@@ -75,7 +76,7 @@ pub use resolved_query::ResolvedQuery;
 pub use scenario::PauseMeaning;
 pub use schema::controls::{Controls, EXTRA_CONTROLS, names as control_names};
 pub use schema::value::{Value, ValueKind};
-pub use schema::{KEYS, Key};
+pub use schema::{CONNECTION_KEYS, KEYS, Key};
 pub use start_times::StartTimes;
 pub use validation::{Conflict, supported_storage_checks};
 

@@ -15,7 +15,7 @@ use super::choices::{
     SequencerCheck, ServiceOption, ShutdownMode, TokenSource,
 };
 use super::start_times::StartTimes;
-use crate::connection::ConnectionParams;
+use crate::connection_params::ConnectionParams;
 use crate::library_id::LibraryId;
 
 /// The unvalidated parameters of a run. A value that currently has no effect is kept, because a

@@ -330,6 +330,10 @@ keys! {
         always_relevant, view.impossible, Value::Switch, Value::switch;
 }
 
+/// The URL parameters of a connection.
+pub static CONNECTION_KEYS: [&Key; 5] =
+    [&REQUEST_TIMEOUT, &SILENCE_TIMEOUT, &RECONNECT, &REQUEST_RETRIES, &RENEW_RETRY];
+
 fn is_scheduled(params: &Params) -> bool {
     params.workload == WorkloadKind::Cron
 }

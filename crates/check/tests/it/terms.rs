@@ -72,6 +72,10 @@ fn no_run_limit_or_check_uses_a_term_of_another_service() {
             texts.push((service, text, report + &limits_text(&check.run())));
         }
     }
+    let tuning = "library=etcd&workload=leader&outage=35";
+    let report = Report::of(&assess(&CheckQuery::parse(tuning).0));
+    let report = serde_json::to_string(&report).expect("it is JSON");
+    texts.push((ServiceKind::Etcd, tuning.into(), report));
     for (_, _, text) in &mut texts {
         *text += &text.to_lowercase();
     }

@@ -1,8 +1,7 @@
 //! The controls that an embedded simulator shows. A URL lists them by name, as in
 //! `controls=lease,pause`.
 
-use super::{KEYS, Key};
-use crate::CONNECTION_KEYS;
+use super::{CONNECTION_KEYS, KEYS, Key};
 use crate::alias::Scope;
 
 /// The names of the controls that do not correspond to a URL parameter.

@@ -293,7 +293,7 @@ impl Holder<'_> {
     }
 
     /// Returns whether the holder would free its lock if its library released it on cancellation. It would
-    /// not while `failure` still keeps its requests from the service.
+    /// not while `failure`, or a connection that it has broken, still keeps its requests from the service.
     fn needs_release_on_cancel(&self, failure: Option<&ObservedFault>) -> bool {
         let attempt = self.attempt;
         let is_canceled = attempt.shut_down_at.is_some()
@@ -305,6 +305,7 @@ impl Holder<'_> {
             && setup.profile().is_timed_by_waiters()
             && !setup.releases_at_shutdown
             && !failure.is_some_and(|fault| fault.span.contains(attempt.hold_ended_at))
+            && self.run.disconnection_at(self.client, attempt.hold_ended_at).is_none()
     }
 
     /// Returns whether the holder sends a release, although that does not end its tenure.
