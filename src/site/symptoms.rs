@@ -103,8 +103,9 @@ impl Symptom {
     fn library_messages(
         &self,
     ) -> impl Iterator<Item = (&'static LibrarySpec, &'static LogMessage)> {
-        let all = LibrarySpec::all()
-            .flat_map(|library| library.messages.iter().map(move |message| (library, message)));
+        let all = LibrarySpec::all().flat_map(|library| {
+            library.guide().messages.iter().map(move |message| (library, message))
+        });
         all.filter(|(_, message)| message.symptom == self.id)
     }
 

@@ -37,7 +37,7 @@ pub fn cases(library: &LibrarySpec) -> Vec<Case> {
     for variant in client.variants {
         cases.extend(variant_cases(library, variant));
     }
-    for remedy in library.remedies {
+    for remedy in library.guide().remedies {
         cases.extend(remedy_cases(library, remedy));
     }
     if let Some(advice) = advice_cases(library) {
@@ -198,7 +198,7 @@ fn remedy_cases(library: &LibrarySpec, remedy: &Remedy) -> [Case; 2] {
 /// Returns two cases that test the advice for the first known problem in the library’s spec. One
 /// case uses the original settings, and the other uses the settings that `locksim check` proposes.
 pub fn advice_cases(library: &LibrarySpec) -> Option<[Case; 2]> {
-    let problem = library.id.params_with(library.remedies.first()?.problem_query).resolve();
+    let problem = library.id.params_with(library.guide().remedies.first()?.problem_query).resolve();
     let cases = [
         ("With the original settings", problem),
         ("With the recommended code", with_proposed_settings(&problem)?),

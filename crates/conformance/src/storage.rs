@@ -105,8 +105,9 @@ pub const SERVICES: [TestedService; 4] = [
         library: "library=redsync&nodes=5&tries=200",
         check: "storage=conditional",
         delayed_write: DELAY,
-        failover: "work=3&starts=0,2&faults=partition:A-redis4:0,partition:A-redis5:0,crash:redis3:work:1",
-        clock_jump: "work=3&starts=0,2&faults=partition:A-redis4:0,partition:A-redis5:0,jump:redis3:work:8",
+        // By default, A would wait for the unreachable servers until its lease had expired.
+        failover: "work=3&starts=0,2&request-timeout=0.5&request-retries=0&faults=partition:A-redis4:0,partition:A-redis5:0,crash:redis3:work:1",
+        clock_jump: "work=3&starts=0,2&request-timeout=0.5&request-retries=0&faults=partition:A-redis4:0,partition:A-redis5:0,jump:redis3:work:8",
     },
 ];
 

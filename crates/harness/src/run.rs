@@ -141,8 +141,12 @@ impl<'a> PreparedRun<'a> {
         // Give daemons time to exit on their own.
         sleep(Duration::from_millis(300)).await;
 
-        let known =
-            self.resolved.params().library().into_iter().flat_map(|library| library.messages);
+        let known = self
+            .resolved
+            .params()
+            .library()
+            .into_iter()
+            .flat_map(|library| library.guide().messages);
         let lines = known.filter_map(|message| output[output.find(message.text)?..].lines().next());
         Observation {
             versions,

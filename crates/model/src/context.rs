@@ -5,13 +5,13 @@ use std::hash::{Hash, Hasher};
 use std::mem::discriminant;
 use std::sync::Arc;
 
-use super::broken_links::BrokenLink;
+use super::broken_connections::BrokenConnection;
 use super::event::{DisconnectionCause, Event, EventKind, Observer};
 use super::event_queue::{EventQueue, ScheduledEvent, Timer};
 use super::fact::{Effect, Fact, Lease, LeaseOrigin, MessageFate};
 use super::fault::{Anchor, Fault, Route, Start};
 use super::message::{Envelope, Message, Request};
-use super::network::{MessageFault, Network};
+use super::network::{KeptMessage, MessageFault, Network};
 use super::node::{Attempt, ClientId, Node, ServerId};
 use super::protocol::{ClientConnection, Transport};
 use super::random::Random;
@@ -243,28 +243,33 @@ impl Context<'_> {
         let fate = if is_unsent { MessageFate::Disconnected } else { MessageFate::Dropped };
         self.fail(&envelope, fate, effect);
         if let Effect::Partition(..) = effect {
-            self.network.keep_for_retransmission(envelope);
+            self.network.keep_for_retransmission(envelope, self.now);
         }
     }
 
     /// Sends again what the partition of `client` that has just healed had dropped, if it `is_awaited`.
     pub fn retransmit(&mut self, client: ClientId, is_awaited: &dyn Fn(&Message, Time) -> bool) {
-        for envelope in self.network.take_retransmissions(client) {
-            if is_awaited(&envelope.message, self.now)
+        for KeptMessage { envelope, since } in self.network.take_retransmissions(client) {
+            let wait = self.connection.time_to_retransmit(self.now.since(since));
+            // Whatever else is sent on a long-lived connection has to wait for this message.
+            let is_shared = self.connection.transport == Transport::LongLived;
+            if is_awaited(&envelope.message, if is_shared { self.now } else { self.now + wait })
                 && let Some(header) = envelope.header(self.attempts)
             {
                 self.report(Fact::MessageRetransmitted(header));
-                self.transmit(envelope, Duration::ZERO);
+                self.faults.record_activity(self.now + wait);
+                self.faults.extend_horizon(self.now + wait);
+                self.transmit(envelope, wait);
             }
         }
     }
 
     /// Records a broken connection, and schedules its replacement if the time for that is known.
-    pub fn add_broken_link(&mut self, link: BrokenLink) {
-        self.network.broken_links.add(link);
-        if let Some(until) = link.until.filter(|until| *until != Time::NEVER) {
+    pub fn add_broken_connection(&mut self, broken: BrokenConnection) {
+        self.network.broken_connections.add(broken);
+        if let Some(until) = broken.until.filter(|until| *until != Time::NEVER) {
             self.faults.extend_horizon(until);
-            self.event_queue.schedule(until, ScheduledEvent::Reconnects(link.client));
+            self.event_queue.schedule(until, ScheduledEvent::Reconnects(broken.client));
         }
     }
 
@@ -324,7 +329,7 @@ impl Context<'_> {
             | (_, Transport::Ideal) => {}
             _ if delay.is_none() && self.connection.stays_silent() => {
                 let timeout = self.connection.silence_timeout.unwrap_or(Duration::FOREVER);
-                self.add_broken_link(BrokenLink {
+                self.add_broken_connection(BrokenConnection {
                     client,
                     server: envelope.header(self.attempts).and_then(|header| header.route.server()),
                     cause: DisconnectionCause::Silence,

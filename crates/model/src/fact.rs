@@ -19,7 +19,7 @@ pub enum Fact {
     FaultApplied,
     /// An effect keeps a message from being handled as usual.
     MessageFailed(MessageHeader, MessageFate, Effect),
-    /// TCP sends a message again that the partition that has just healed had dropped.
+    /// TCP will send a message again that the partition that has just healed had dropped.
     MessageRetransmitted(MessageHeader),
     /// The current outage, or the one that has just ended, leaves a connection with this effect.
     ConnectionBroken(Effect),
@@ -129,7 +129,7 @@ pub enum MessageFate {
     Dropped,
     /// The client has no connection to carry it.
     Disconnected,
-    /// A partition has dropped it, and TCP now sends it again.
+    /// A partition has dropped it, and TCP sends it again at its next attempt.
     Retransmitted,
     /// It reaches a server that does not respond.
     Unanswered,

@@ -1,7 +1,7 @@
 #![doc = include_str!("../README.md")]
 
 pub mod activity;
-mod broken_links;
+mod broken_connections;
 mod budget;
 pub mod causes;
 mod client;

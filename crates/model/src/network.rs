@@ -3,7 +3,7 @@
 //! The network keeps what a partition drops, and retransmits it if the protocol still awaits it
 //! when the partition heals.
 
-use super::broken_links::BrokenLinks;
+use super::broken_connections::BrokenConnections;
 use super::fact::Effect;
 use super::fault::Route;
 use super::message::{Envelope, Message};
@@ -24,7 +24,7 @@ pub struct Network {
     jitter: Duration,
     transport: Transport,
     /// The connections that have gone silent or have been reset.
-    pub broken_links: BrokenLinks,
+    pub broken_connections: BrokenConnections,
     /// Faults that are waiting for a matching message.
     message_faults: Vec<MessageFault>,
     /// The active partitions. A server of `None` means that the client cannot reach any server.
@@ -34,11 +34,27 @@ pub struct Network {
     last_arrivals: Vec<(Node, Node, Time)>,
     /// The messages that a partition or a hanging service holds up. Only the latest for each link
     /// and topic is kept, because a client no longer waits for a request that it has repeated.
-    unacknowledged: Vec<Envelope>,
+    unacknowledged: Vec<KeptMessage>,
     in_flight: u32,
 }
 
 counters!(Network { unacknowledged });
+
+/// A message that a partition or a hanging service holds up.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub struct KeptMessage {
+    pub envelope: Envelope,
+    /// Since when its connection has been trying to deliver it, or an earlier message.
+    pub since: Time,
+}
+
+counters!(KeptMessage { envelope, since });
+
+impl KeptMessage {
+    fn involves(&self, node: Node) -> bool {
+        [self.envelope.from, self.envelope.to].contains(&node)
+    }
+}
 
 impl Network {
     /// Creates an idle network.
@@ -47,7 +63,7 @@ impl Network {
             latency,
             jitter,
             transport,
-            broken_links: BrokenLinks::default(),
+            broken_connections: BrokenConnections::default(),
             message_faults: Vec::new(),
             partitions: Vec::new(),
             last_arrivals: Vec::new(),
@@ -63,7 +79,8 @@ impl Network {
 
     /// Gives a client a new long-lived connection, which is neither silent nor held up by a delay.
     pub fn reconnect(&mut self, client: ClientId) {
-        self.broken_links.take(|link| link.client == client);
+        self.broken_connections.take(|broken| broken.client == client);
+        self.unacknowledged.retain(|kept| !kept.involves(Node::Client(client)));
         self.clear_backlog(client);
     }
 
@@ -79,7 +96,7 @@ impl Network {
 
     /// Gives every client a new long-lived connection.
     pub fn reconnect_all(&mut self) {
-        self.broken_links.take_silent(None);
+        self.broken_connections.take_silent(None);
         self.unacknowledged.clear();
         self.last_arrivals.retain(|(from, to, _)| [from, to].contains(&&Node::Storage));
     }
@@ -177,31 +194,40 @@ impl Network {
     }
 
     /// Keeps a message that a partition or a hanging service holds up, if the transport retransmits it.
-    pub fn keep_for_retransmission(&mut self, envelope: Envelope) {
-        if self.transport != Transport::Ideal {
-            let key = |kept: &Envelope| (kept.from, kept.to, kept.message.topic());
-            self.unacknowledged.retain(|older| key(older) != key(&envelope));
-            self.unacknowledged.push(envelope);
+    pub fn keep_for_retransmission(&mut self, envelope: Envelope, now: Time) {
+        if self.transport == Transport::Ideal {
+            return;
         }
+        let shares_link = |kept: &KeptMessage| {
+            (kept.envelope.from, kept.envelope.to) == (envelope.from, envelope.to)
+        };
+        let since = match self.unacknowledged.iter().find(|kept| shares_link(kept)) {
+            Some(earlier) if self.transport == Transport::LongLived => earlier.since,
+            _ => now,
+        };
+
+        let topic = envelope.message.topic();
+        self.unacknowledged
+            .retain(|kept| !shares_link(kept) || kept.envelope.message.topic() != topic);
+        self.unacknowledged.push(KeptMessage { envelope, since });
     }
 
     /// Discards the kept messages of one server, or of all if `None`, because it has lost its connections.
     pub fn cancel_retransmissions(&mut self, server: Option<ServerId>) {
-        self.unacknowledged.retain(|kept| {
-            server.is_some_and(|server| ![kept.from, kept.to].contains(&Node::Server(server)))
-        });
+        self.unacknowledged
+            .retain(|kept| server.is_some_and(|server| !kept.involves(Node::Server(server))));
     }
 
     /// Returns whether a message to or from `client` is kept.
     pub fn has_kept_message(&self, client: ClientId) -> bool {
-        self.unacknowledged.iter().any(|kept| [kept.from, kept.to].contains(&Node::Client(client)))
+        self.unacknowledged.iter().any(|kept| kept.involves(Node::Client(client)))
     }
 
     /// Removes and returns the kept messages of `client` whose link is not partitioned, oldest first.
-    pub fn take_retransmissions(&mut self, client: ClientId) -> Vec<Envelope> {
-        let is_ready = |kept: &Envelope| {
-            [kept.from, kept.to].contains(&Node::Client(client))
-                && !matches!(self.check_link(kept), Err(Effect::Partition(..)))
+    pub fn take_retransmissions(&mut self, client: ClientId) -> Vec<KeptMessage> {
+        let is_ready = |kept: &KeptMessage| {
+            kept.involves(Node::Client(client))
+                && !matches!(self.check_link(&kept.envelope), Err(Effect::Partition(..)))
         };
         let (ready, held) = self.unacknowledged.iter().partition(|kept| is_ready(kept));
         self.unacknowledged = held;
@@ -238,7 +264,7 @@ impl Network {
             .find(|&&(end, other)| end == client && other.is_none_or(|other| other == server));
         match partition {
             Some(&(_, other)) => Some(Effect::Partition(client, other)),
-            None => self.broken_links.obstacle(client, server),
+            None => self.broken_connections.obstacle(client, server),
         }
     }
 

@@ -120,6 +120,8 @@ impl Observer for Recorder {
                 self.fail_message(at, header, fate, self.fault_behind(effect));
             }
             Fact::MessageRetransmitted(header) => {
+                let backlog = Effect::Backlog(header.client);
+                self.effects.extend(self.last_ended.map(|partition| (backlog, partition)));
                 self.fail_message(at, header, MessageFate::Retransmitted, self.last_ended)
             }
             Fact::ConnectionBroken(effect) => {

@@ -85,7 +85,8 @@ impl ComparedCase<'_> {
     fn messages(&self) -> BTreeSet<&str> {
         // Show only the first log line that matches each message, because details in the line vary
         // from run to run.
-        let all = self.run.params().library().into_iter().flat_map(|library| library.messages);
+        let all =
+            self.run.params().library().into_iter().flat_map(|library| library.guide().messages);
         all.filter_map(|message| self.case.find_log_line(message)).collect()
     }
 

@@ -475,9 +475,8 @@ const REDIS_PY: &[Omission] = &[
         REDIS_PY_TREE,
         "redis/_defaults.py",
         "A client created with Redis(host, port) resends a command up to 10 times after a timeout \
-        or connection error, which our example turns off. If only the reply to an acquisition \
-        was lost, the resent command finds the client’s own key, and the lock appears taken \
-        until it expires.",
+        or connection error. If only the reply to an acquisition was lost, the resent command \
+        finds the client’s own key, and the lock appears taken until it expires.",
     ),
     omission(
         REDIS_PY_TREE,
@@ -513,9 +512,8 @@ const NODE_REDLOCK: &[Omission] = &[
     omission(
         "https://github.com/redis/ioredis/blob/v6.2.0/",
         "lib/redis/RedisOptions.ts",
-        "Our example makes ioredis time out after 0.5 s and reconnect after 0.1 s. By default, it \
-        waits 10 s for a connection and up to about 5 s between attempts, so a renewal can miss \
-        the end of an outage.",
+        "ioredis waits up to 10 s for each new connection, so a renewal can miss the end of an \
+        outage in which attempts to connect go unanswered.",
     ),
     omission(
         REDLOCK_PACKAGE,
@@ -563,14 +561,6 @@ const REDSYNC: &[Omission] = &[
         "redsync limits each attempt to acquire the lock to 5% of the expiry, 0.4 s by default, \
         but sets no limit for Extend or Unlock. go-redis v9 applies that limit to a slow reply \
         only with ContextTimeoutEnabled, and otherwise only to connecting and retrying.",
-    ),
-    omission(
-        "https://github.com/redis/go-redis/blob/v9.24.0/",
-        "options.go",
-        "redsync waits for every server, and our example makes a request fail after 0.5 s. With \
-        the defaults of go-redis 9.24, one unresponsive server can delay an acquisition by 5 s, \
-        out of a default expiry of 8 s, and Extend or Unlock by longer, because they are \
-        retried.",
     ),
     omission(
         REDSYNC_TREE,

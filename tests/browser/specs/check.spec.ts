@@ -303,11 +303,11 @@ for (const colorScheme of ["light", "dark"] as const) {
   });
 }
 
-test("the answer states, once, the condition on which a lock tolerates an outage", async ({ page }) => {
-  await page.goto("check.html?library=etcd&lease=35&work=1h&outage=15");
-  await expect(headline(page)).toContainText("tolerates an outage of 15 s", { timeout: 20_000 });
-  await expect(page.getByText("assumes that you cap")).toHaveCount(1);
-  await expect(page.getByText("assumes that you cap")).toBeInViewport();
+test("the answer states, once, the condition on which a lock outlasts its work", async ({ page }) => {
+  await page.goto("check.html?library=redis-py&lease=35&work=15");
+  await expect(headline(page)).toContainText("outlasts 15 s of work", { timeout: 20_000 });
+  await expect(page.getByText("assumes that Redis does not evict")).toHaveCount(1);
+  await expect(page.getByText("assumes that Redis does not evict")).toBeInViewport();
   await paste(page).fill("panic: leaseDuration must be greater than renewDeadline");
   await expect(page.getByText("LeaseDuration must exceed RenewDeadline, so that")).toBeVisible();
 });
@@ -341,11 +341,19 @@ const HAZELCAST = 'FencedLock lock = hazelcast.getCPSubsystem().getLock("a");\nl
 test("the command for CI carries a setting that was changed in the form", async ({ page }) => {
   await page.goto("check.html");
   await paste(page).fill(FLAGS);
-  await field(page, "Longest outage").fill("3");
+  await field(page, "Longest pause").fill("3");
   await select(page, "ReleaseOnCancel").selectOption("true");
   await expect(headline(page)).toHaveText("Two leaders can be active at the same time.");
   await expect(status(page)).toHaveText("Failed.");
-  await expect(await ciSnippets(page)).toHaveText(["locksim check FILE shutdown=release outage=3"]);
+  await expect(await ciSnippets(page)).toHaveText(["locksim check FILE shutdown=release pause=3"]);
+});
+
+test("the forms of an outage can be narrowed in the form", async ({ page }) => {
+  await openChecker(page, "library=etcd&lease=35&work=1h&outage=5");
+  await expect(status(page)).toHaveText("Failed.");
+  await expect(page.locator("#answer")).toContainText("none if connections go silent");
+  await select(page, "Servers may").selectOption("hang,refuse");
+  await expect(status(page)).toHaveText("Passed.");
 });
 
 test("one of several locks gets a comment for CI", async ({ page }) => {
@@ -389,9 +397,9 @@ test("pasting a lock that is not modeled removes a shared report, and Back resto
 });
 
 test("a job's requirements do not carry over to a leader", async ({ page }) => {
-  await openChecker(page, "library=shedlock&lease=10m&every=1h&work=5m&skew=2&outage=3");
+  await openChecker(page, "library=shedlock&lease=10m&every=1h&work=5m&skew=2&pause=3");
   await paste(page).fill(FLAGS);
-  await expect(page).toHaveURL(/\?library=client-go&outage=3$/);
+  await expect(page).toHaveURL(/\?library=client-go&pause=3$/);
   await expect(status(page)).toHaveText("Passed.");
 });
 

@@ -253,7 +253,7 @@ fn every_symptom_has_failing_run_with_fix_or_warning() {
 #[test]
 fn library_messages_are_listed_under_their_symptom_and_link_to_run() {
     let page = super::generated("incidents.html").replace("&#39;", "'");
-    for message in LibrarySpec::all().flat_map(|library| library.messages) {
+    for message in LibrarySpec::all().flat_map(|library| library.guide().messages) {
         let symptom = page.split("<li id=\"").find(|it| it.starts_with(message.symptom.keyword()));
         let shown = format!("<samp translate=\"no\">{}</samp>", message.text);
         let (_, after) = symptom.and_then(|it| it.split_once(&shown)).expect(message.text);

@@ -144,7 +144,7 @@ fn runs_with(cause: SymptomCause, lock: Params) -> Vec<Params> {
         SymptomCause::Partition => {
             // A client without a timeout accepts a grant that has been held up for most of its lease.
             let in_flight = Start::At(Time::ZERO + lock.latency * 3 / 2);
-            let late_grant = holder_partition(LEASE.saturating_sub(SECOND)).with_start(in_flight);
+            let late_grant = holder_partition(LEASE * 5 / 6).with_start(in_flight);
             [holder_partition(long), late_grant]
                 .map(|fault| Params { faults: [fault].into(), ..scenario(Scenario::Custom, long) })
                 .into()

@@ -2,15 +2,18 @@
 
 use locksim_params::{CONNECTION_KEYS, Resolved};
 
+use super::coverage::awaits_request_to_step_down;
 use super::requirement::{RequiredValues, Requirement, UnstatedConnection};
 
-/// Returns `lock` with the connection of its tuned example client, if that is a change and the
-/// required outage calls for one.
+/// Returns `lock` with the connection of its tuned example client, if that is a change, and
+/// the required outage or a leader that steps down too late calls for one.
 pub fn with_tuned_connection(lock: &Resolved, required: RequiredValues) -> Option<Resolved> {
     let params = lock.params();
     let is_ideal = required.unstated_connection == UnstatedConnection::Ideal
         && lock.with_real_connection() != *lock;
-    if is_ideal || required.outage.is_none() {
+    let may_step_down_late = awaits_request_to_step_down(lock.setup())
+        && !required.waived.contains(Requirement::Partition);
+    if is_ideal || (required.outage.is_none() && !may_step_down_late) {
         return None;
     }
 
@@ -23,13 +26,15 @@ pub fn with_tuned_connection(lock: &Resolved, required: RequiredValues) -> Optio
             }
         }
     });
-    if tuned == *lock || !required.with_margin().measure(Requirement::Outage, lock).fails() {
-        return None;
-    }
-    Some(tuned)
+    let fails = |requirement| required.with_margin().measure(requirement, lock).fails();
+    let is_needed = || {
+        (may_step_down_late && fails(Requirement::Partition))
+            || (required.outage.is_some() && fails(Requirement::Outage))
+    };
+    if tuned != *lock && is_needed() { Some(tuned) } else { None }
 }
 
-/// Gives `fixed` each connection setting of `original` back that the requirements allow.
+/// Restores each connection setting of `original` in `fixed` that the requirements do not need changed.
 pub fn without_needless_tuning(
     mut fixed: Resolved,
     original: &Resolved,
@@ -37,8 +42,8 @@ pub fn without_needless_tuning(
 ) -> Resolved {
     let has_margin = required.is_met_with_margin_by(&fixed);
     let tolerance = |lock: &Resolved| required.measure(Requirement::Outage, lock).limit.duration;
-    // One setting may be needed only for as long as a later one is tuned.
-    for key in CONNECTION_KEYS.into_iter().chain(CONNECTION_KEYS) {
+    // One setting may be needed only for as long as a later one is tuned, so there are two passes.
+    for key in [CONNECTION_KEYS; 2].into_iter().flatten() {
         let restored = fixed.edit(|params| params.set(key, original.params().get(key)));
         if restored == fixed {
             continue;
@@ -46,7 +51,8 @@ pub fn without_needless_tuning(
         let is_as_good = if has_margin {
             required.is_met_with_margin_by(&restored)
         } else {
-            required.is_met_by(&restored) && tolerance(&restored) >= tolerance(&fixed)
+            required.is_met_by(&restored)
+                && (required.outage.is_none() || tolerance(&restored) >= tolerance(&fixed))
         };
         if is_as_good {
             fixed = restored;

@@ -1,6 +1,6 @@
 //! Decides which requirements can be checked with what is known about a lock.
 
-use locksim_model::ServiceKind;
+use locksim_model::{ServiceKind, Setup};
 use locksim_params::library::syntax::Unmodeled;
 use locksim_params::schema::{self, name};
 use locksim_params::{CONNECTION_KEYS, Key};
@@ -88,7 +88,9 @@ pub fn depends_on(query: &CheckQuery, requirement: Requirement, key: &Key) -> bo
         name::RETRY if query.lock.profile().expires() => &[Attempts, FailoverTime],
         name::RETRY => &[Attempts],
         name::HOLD => &[LibraryRules, Period, Skew],
-        name::REQUEST_TIMEOUT if awaits_release(query) => &[Outage, Partition],
+        name::REQUEST_TIMEOUT if awaits_request_to_step_down(query.run().setup()) => {
+            &[Outage, Partition]
+        }
         // A lease that is never renewed needs no connection, unless its request can shorten it.
         _ if CONNECTION_KEYS.contains(&key) => {
             let lock = *query.run().setup();
@@ -107,9 +109,13 @@ pub fn depends_on(query: &CheckQuery, requirement: Requirement, key: &Key) -> bo
 }
 
 /// Returns whether a leader that cannot renew keeps leading until its release request fails.
-pub fn awaits_release(query: &CheckQuery) -> bool {
-    let lock = *query.run().setup();
+pub fn awaits_release(lock: &Setup) -> bool {
     lock.workload.kind().is_leader()
         && lock.profile().is_timed_by_waiters()
         && lock.releases_at_shutdown
+}
+
+/// Returns whether a partitioned leader keeps leading until a release or a renewal times out.
+pub fn awaits_request_to_step_down(lock: &Setup) -> bool {
+    awaits_release(lock) || (lock.workload.kind().is_leader() && lock.checks_expiry_at_renewal())
 }

@@ -8,7 +8,7 @@ mod reporting;
 
 use locksim_analysis::assumption::{Assumption, LimitKind};
 use locksim_model::limits::LimitValue;
-use locksim_model::{Duration, JobTrigger, Outcome, Setup};
+use locksim_model::{Anchor, ClientId, Duration, JobTrigger, Outcome, Setup, Start};
 use locksim_params::{Key, Resolved, Scenario, schema};
 
 use super::coverage::{UncheckedReason, depends_on, skip_reason};
@@ -203,12 +203,17 @@ impl Evaluation {
             RequiredValues { work: Some(duration), ..self.required }
         } else {
             // A pause during the work shows the harm, while the worst one may only cost the lock.
-            let paused = lock.edit(|params| {
-                params.scenario = Scenario::Pause;
-                params.pause = duration;
+            // A holder that would notice the loss has to pause just before its write.
+            let starts = [None, Some(Start::at_anchor(ClientId::A, Anchor::Write))];
+            let mut paused = starts.into_iter().map(|start| {
+                lock.edit(|params| {
+                    params.scenario = Scenario::Pause;
+                    params.pause = duration;
+                    params.pause_at = start;
+                })
             });
-            if Outcome::of(paused.setup()).is_unsafe() {
-                return Some(paused);
+            if let Some(run) = paused.find(|run| Outcome::of(run.setup()).is_unsafe()) {
+                return Some(run);
             }
             RequiredValues { pause: Some(duration), ..self.required }
         };

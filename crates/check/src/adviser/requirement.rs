@@ -292,9 +292,12 @@ impl RequiredValues {
 
     /// Returns the required forms of outage, without any that does the same to `run` as another.
     fn distinct_outages(self, run: &Setup) -> impl Iterator<Item = OutageMode> + use<> {
-        KeywordSet::EMPTY
-            .with(self.outage_modes.iter().map(|mode| run.distinct_outage(mode)))
-            .iter()
+        let is_first_of_its_kind = |mode: &OutageMode| {
+            let is_same =
+                |other: &OutageMode| run.distinct_outage(*other) == run.distinct_outage(*mode);
+            self.outage_modes.iter().find(is_same) == Some(*mode)
+        };
+        KeywordSet::EMPTY.with(self.outage_modes.iter().filter(is_first_of_its_kind)).iter()
     }
 
     /// Returns `base` with a lease that lasts for as long as its holder has no rival. With a key per
@@ -393,7 +396,7 @@ impl RequiredValues {
     /// form resets the connection to which the lock is tied, or loses the lock itself.
     pub fn has_fatal_outage_for(self, lock: &Resolved) -> bool {
         let run = lock.setup();
-        let is_fatal = |mode| match mode {
+        let is_fatal = |mode| match run.distinct_outage(mode) {
             OutageMode::Hang | OutageMode::Drop => false,
             OutageMode::Refuse => !run.profile().has_lease(),
             OutageMode::LoseState => true,

@@ -5,6 +5,7 @@ use locksim_model::{Duration, Setup};
 use locksim_params::library::Relation;
 use locksim_params::{Resolved, schema};
 
+use super::coverage::awaits_release;
 use super::requirement::is_valid_config;
 use super::rounding::{DurationGrid, SECOND};
 use crate::query::{Setting, is_configurable};
@@ -230,10 +231,7 @@ fn step_down_timeout(lock: &Resolved) -> Option<Duration> {
 /// Returns whether a Kubernetes Lease outlasts its leader's attempt to release it.
 pub fn outlasts_release(lock: &Resolved) -> bool {
     let setup = lock.setup();
-    let releases = setup.workload.kind().is_leader()
-        && setup.profile().is_timed_by_waiters()
-        && setup.releases_at_shutdown;
-    if !releases {
+    if !awaits_release(setup) {
         return true;
     }
     step_down_timeout(lock)

@@ -161,6 +161,9 @@ impl CheckQuery {
         let is_timeout = |word: &&str| ["timeouts", "own-client"].contains(word);
         if text.split(',').any(|word| is_timeout(&word)) {
             self.unknown = self.unknown.with(&schema::REQUEST_TIMEOUT);
+            if parser.query.params.library == Some(LibraryId::Redisson) {
+                self.unknown = self.unknown.with(&schema::RENEW_RETRY);
+            }
         }
         let features = text.split(',').filter(|word| !is_timeout(word));
         self.unmodeled = self.unmodeled.with(parse_keywords(parser, UNMODELED_KEY, features));

@@ -236,6 +236,13 @@ fn is_visible(source: &Source, assignment: usize, qualifier: Qualifier, used_at:
     }
 }
 
+/// Returns whether the variable at `used_at` is certain to have what the statement at `assignment`
+/// has given it.
+pub fn is_assigned_before_use(source: &Source, assignment: usize, used_at: usize) -> bool {
+    let qualifier = if is_own_member(source, used_at) { Qualifier::Own } else { Qualifier::None };
+    is_visible(source, assignment, qualifier, used_at)
+}
+
 const ACCESS: &[&str] = &["private", "protected", "public"];
 
 /// Returns whether the declaration of `name` has one of these modifiers.

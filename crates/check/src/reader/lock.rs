@@ -109,8 +109,8 @@ pub struct FoundLock {
     pub defaults: Option<Vec<Reading>>,
     /// Whether the text creates the lock's client or its provider.
     pub(super) has_client: bool,
-    /// Whether the text creates the connection to the service.
-    pub(super) has_connection: bool,
+    /// The settings of the connection that may be those of another client than the lock's.
+    pub(super) untraced: KeySet,
     /// Whether the code waits for the lock without a time limit.
     pub waits_forever: bool,
     /// The settings that are unknown because another file may set them.
@@ -276,8 +276,9 @@ impl FoundLock {
     /// Returns whether a file that we cannot see may decide the setting `key`, although it has a value.
     pub fn is_guess(&self, key: &Key) -> bool {
         let syntax = self.kind.syntax;
-        if CONNECTION_KEYS.contains(&key) && self.reading(key).is_none() {
-            return !syntax.connections.is_empty() && !self.has_connection;
+        if CONNECTION_KEYS.contains(&key) {
+            let is_flag_default = self.reading(key).is_some_and(|reading| reading.is_flag_default);
+            return self.untraced.contains(key) || is_flag_default;
         }
 
         let is_client_setting = syntax.can_assume(key)

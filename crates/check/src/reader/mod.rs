@@ -18,6 +18,7 @@ mod constants;
 mod document;
 mod edit;
 mod evaluate;
+mod flow;
 mod lock;
 mod other_locks;
 mod scan;

@@ -6,6 +6,7 @@ use locksim_params::{CONNECTION_KEYS, Key, Keyword as _, Value, schema};
 
 use super::constants::{Origin, is_redeclared};
 use super::evaluate::evaluate;
+use super::flow::reaches_lock;
 use super::lock::{FoundLock, LockKind, Reading, Role};
 use super::sites::{LockSite, Occurrence, declarations, find_locks, find_options};
 use super::source::{Kind, LexerRules, Source, file_dialect};
@@ -408,6 +409,22 @@ impl<'a> Scan<'a> {
             || self.options.iter().any(|(found, _)| syntax.is_provider(found.option))
     }
 
+    /// Returns the settings of the connection for which the text does not show that they are those of
+    /// the lock's own client.
+    fn untraced_connection_keys(&self, lock: usize) -> KeySet {
+        let reaches = |token| reaches_lock(&self.source, token, &self.locks[lock]);
+        let connections = self.kind.syntax.connections;
+        let calls = connections.iter().flat_map(|name| self.source.calls(name));
+        let has_own_connection = connections.is_empty()
+            || calls.take(MAX_OCCURRENCES).any(|call| reaches(call.tokens.start));
+
+        let is_traced = |key: &Key| match &self.claims(lock, key)[..] {
+            [] => has_own_connection,
+            claims => claims.iter().all(|(found, _)| reaches(found.tokens.start)),
+        };
+        CONNECTION_KEYS.into_iter().filter(|key| !is_traced(key)).collect()
+    }
+
     fn defaults(&self) -> Option<Vec<Reading>> {
         let all = self.options.iter().map(|(found, _)| found);
         let shared =
@@ -582,7 +599,7 @@ impl<'a> Scan<'a> {
             dialect: source.dialect,
             defaults: self.defaults(),
             has_client: self.has_client(),
-            has_connection: self.connection_count > 0,
+            untraced: self.untraced_connection_keys(ordinal),
             waits_forever: self.waits_forever(site, &readings),
             contested: KeySet::default(),
             candidates: Vec::new(),

@@ -410,7 +410,8 @@ impl<'a> Source<'a> {
         })
     }
 
-    fn touches_next(&self, index: usize) -> bool {
+    /// Returns whether no whitespace follows a token.
+    pub fn touches_next(&self, index: usize) -> bool {
         self.bytes(&(index..index + 1)).end == self.bytes(&(index + 1..index + 2)).start
     }
 

@@ -134,23 +134,36 @@ pub fn derive<'o>(
         Some(Derivation::Scaled { factor, min }) => {
             OptionValue::Seconds((value.seconds()? * factor).max(min))
         }
+        Some(Derivation::UnlessAbove { other, max }) => {
+            if seconds_of(source, other, all)? > max {
+                return None;
+            }
+            value
+        }
         Some(Derivation::Sum { min, other, default }) => {
-            let others: Vec<&Occurrence> = all.filter(|found| found.option.name == other).collect();
-            let addend = match others[..] {
-                [] => 0.0,
-                [only] => {
-                    let read = interpret(source, only)?;
-                    if read.origin() == Origin::Fallback {
-                        return None;
-                    }
-                    read.value.seconds()?
-                }
-                _ => return None,
-            };
+            let addend = seconds_of(source, other, all)?;
             let addend = if addend > 0.0 { addend } else { default };
             OptionValue::Seconds(value.seconds()?.max(min) + addend)
         }
     })
+}
+
+/// Returns the duration of the option called `name` among `all`, which is zero if it is missing, or
+/// `None` if the text does not determine it.
+fn seconds_of<'o>(
+    source: &Source,
+    name: &str,
+    all: impl Iterator<Item = &'o Occurrence>,
+) -> Option<f64> {
+    let named: Vec<&Occurrence> = all.filter(|found| found.option.name == name).collect();
+    match named[..] {
+        [] => Some(0.0),
+        [only] => interpret(source, only)
+            .filter(|read| read.origin() != Origin::Fallback)?
+            .value
+            .seconds(),
+        _ => None,
+    }
 }
 
 /// Returns the number of items in an array literal, or `None` if `tokens` are something else or

@@ -21,8 +21,8 @@ pub fn describe_values(settings: &[Setting], lock: &Params) -> String {
 pub fn setting_name(setting: &Setting) -> String {
     match duration_name(setting.key, setting.service) {
         Some(generic) if setting.field.is_none() => format!("the {generic}"),
-        _ if setting.key == &schema::REQUEST_RETRIES => "the retries of a request".into(),
-        _ if setting.key == &schema::RENEW_RETRY => "the retry of a failed renewal".into(),
+        _ if setting.key == &schema::REQUEST_RETRIES => "the number of resends".into(),
+        _ if setting.key == &schema::RENEW_RETRY => "retries of a failed renewal".into(),
         _ => setting.name().into(),
     }
 }
@@ -55,7 +55,7 @@ pub fn remedy_title(key: &Key, lock: &Params) -> String {
     let change = [(key, value.as_str())];
     let remedy = lock
         .library()
-        .and_then(|library| library.remedies.iter().find(|remedy| remedy.change == change));
+        .and_then(|library| library.guide().remedies.iter().find(|remedy| remedy.change == change));
     match remedy {
         Some(remedy) => remedy.name.into(),
         None => capitalize(&describe_change(key, lock)),

@@ -2,7 +2,7 @@
 
 use locksim_model::limits::LimitValue;
 use locksim_model::protocol::Protocol;
-use locksim_model::{Duration, JobTrigger, Setup, StorageCheckKind};
+use locksim_model::{Duration, JobTrigger, OutageMode, Setup, StorageCheckKind};
 use locksim_params::library::NoteTopic;
 use locksim_params::library::syntax::Unmodeled;
 use locksim_params::{Keyword, Params, Resolved, ranges, schema};
@@ -19,8 +19,11 @@ use crate::adviser::{
     Evaluation, Finding, FindingId, JobWait, Measurement, Requirement, Severity, effective_settings,
 };
 use crate::input::Input;
-use crate::query::{CheckQuery, Setting, changed_settings};
+use crate::query::{CheckQuery, KeywordSet, Setting, changed_settings};
 use crate::reader::Reading;
+
+const SILENT_CONNECTIONS: &str = " Connections go silent if a server’s host dies. To leave that case \
+    out, state outage-mode=refuse,hang.";
 
 const SLOW_RELEASE: &str = "Without one, ReleaseOnCancel keeps a partitioned leader working for another \
     RenewDeadline, or without limit in older versions of client-go. Create the lock with \
@@ -525,7 +528,10 @@ impl Context<'_> {
                 format!("In the worst case, your settings tolerate none at all{condition}.")
             }
         };
-        wording(format!("{} can {effect}", self.required(requirement)), explanation)
+        let is_default_form = self.evaluation.query.requirements.outage_modes == KeywordSet::EMPTY;
+        let hint =
+            if mode == Some(OutageMode::Drop) && is_default_form { SILENT_CONNECTIONS } else { "" };
+        wording(format!("{} can {effect}", self.required(requirement)), explanation + hint)
     }
 
     fn slow_failover(&self) -> Wording {

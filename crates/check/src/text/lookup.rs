@@ -137,6 +137,7 @@ fn known_messages() -> impl Iterator<Item = (&'static str, Match)> {
     let library_messages = LibrarySpec::all().flat_map(|library| {
         let lock = default_lock(Some(library.id), library.service);
         library
+            .guide()
             .messages
             .iter()
             .map(move |message| (message.text, Match::new(lock, Some(message.symptom))))

@@ -288,7 +288,7 @@ fn assumptions(evaluation: &Evaluation) -> Vec<String> {
         assumptions.extend(lock.notes_on(NoteTopic::Renewal).map(String::from));
     }
     if let Some(library) = lock.library() {
-        assumptions.push(library.behavior.into());
+        assumptions.push(library.guide().behavior.into());
         assumptions.push(format!(
             "These options are not modeled, and are assumed to have their defaults: {}.",
             library.unmodeled_options().join(", ")

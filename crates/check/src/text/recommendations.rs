@@ -256,22 +256,23 @@ pub fn describe_conflict(conflict: &Conflict, current: &Evaluation) -> String {
         };
     }
 
-    if best.outage_mode == Some(OutageMode::Refuse) && !lock.setup().profile().has_lease() {
+    let outage_mode = best.outage_mode.map(|mode| best.base.setup().distinct_outage(mode));
+    if outage_mode == Some(OutageMode::Refuse) && !lock.setup().profile().has_lease() {
         return format!(
             "No durations allow for {goal}, because the lock ends when its connection is reset. If your code copes with that, remove the requirement."
         );
     }
 
-    if best.outage_mode == Some(OutageMode::LoseState) {
+    if outage_mode == Some(OutageMode::LoseState) {
         return format!(
             "No durations allow for {goal}, because a server that loses the lock does so however brief the outage is."
         );
     }
-    if best.outage_mode == Some(OutageMode::Drop)
+    if outage_mode == Some(OutageMode::Drop)
         && best.limit.duration.finite().is_some_and(Duration::is_zero)
     {
         return format!(
-            "No durations allow for {goal}, because the client does not recover from a silent connection in time. If yours cannot go silent, state outage-mode=refuse,hang."
+            "No durations allow for {goal}, because the client does not recover from a silent connection in time."
         );
     }
 
@@ -360,7 +361,9 @@ pub fn advice_texts(assessment: &Assessment, findings: &[FindingText]) -> Vec<Ad
 
     if current.finding(FindingId::OutageNotTolerated).is_some() {
         let lock = &current.query.lock;
-        if let Some(remedy) = lock.library().and_then(|library| library.outage_remedy.as_ref()) {
+        if let Some(remedy) =
+            lock.library().and_then(|library| library.guide().outage_remedy.as_ref())
+        {
             let title = format!("Turn on {}.", remedy.option);
             texts.push(AdviceText::manual(&title, remedy.explanation));
         }

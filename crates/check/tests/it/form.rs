@@ -179,7 +179,7 @@ fn lookup_queries(text: &str) -> (String, Vec<String>) {
 #[test]
 fn known_message_in_log_line_matches_library_and_symptom() {
     for library in LibrarySpec::all() {
-        for message in library.messages {
+        for message in library.guide().messages {
             let line =
                 format!("2026-01-02T03:04:05Z ERROR [main] {} by node id: 4711", message.text);
             let found = look_up(&line).expect("line should be long enough to look up");

@@ -142,7 +142,7 @@ fn library_spec_messages_appear_in_recorded_logs() {
     for library in LibrarySpec::all() {
         let library_cases =
             || record.iter().filter(|case| case.resolved().params().library() == Some(library));
-        for message in library.messages {
+        for message in library.guide().messages {
             assert!(
                 library_cases().any(|case| case.find_log_line(message).is_some()),
                 "{}",

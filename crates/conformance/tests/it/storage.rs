@@ -49,6 +49,7 @@ fn failover_and_clock_jump_lose_an_update_only_on_redis_and_redlock() {
         let [.., failover, clock_jump] = service.cases();
         for case in [failover.unchecked, clock_jump.unchecked] {
             for run in runs(&case) {
+                assert!(did(run, 'A', ClientAction::Acquires), "{}", case.query);
                 assert_eq!(run.stored.as_deref(), Some(stored), "{}", case.query);
             }
         }

@@ -104,9 +104,13 @@ fn key_margins(lock: &Setup) -> Margins {
     let spread = |failures: u64| resends.backoff.after(failures as u32).spread();
     let count = timeouts.min(resends.after_timeout.min(MAX_GROWTH_STEPS).into());
     let total_spread = (0..count).map(spread).fold(Duration::ZERO, |sum, one| sum + one);
-    let can_use_up_resends = timeouts >= resends.after_timeout.into();
-    let silence =
-        if can_use_up_resends { total_spread } else { total_spread.min(lock.request_timeout()) };
+    // Otherwise, the attempts are never further apart than a timeout and a wait.
+    let time_left = lock.granted_lease().saturating_sub(lock.renewal_interval());
+    let can_use_up_resends = lock.client_connection().renewal_retry != RenewalRetry::OnTimeout
+        && time_left.as_micros() / lock.request_timeout().as_micros().max(1)
+            > resends.after_timeout.into();
+    let longest_gap = lock.request_timeout() + resends.backoff.longest;
+    let silence = if can_use_up_resends { total_spread } else { total_spread.min(longest_gap) };
     let is_random = resends.is_random() && lock.has_renewals();
     // A holder that gives up after its last resend tolerates no outage that outlasts them all.
     let round_trip = (lock.max_latency() * 2).max(Duration::from_millis(1));

@@ -57,6 +57,32 @@ impl ReconnectBackoff {
     }
 }
 
+/// When TCP sends a message again that a partition has dropped.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub enum Retransmission {
+    /// As soon as the partition heals, which is the best case.
+    Immediate,
+    /// At Linux's next attempt. Its wait starts at about 0.2 s, and doubles up to 2 min.
+    Doubling,
+}
+
+impl Retransmission {
+    /// Returns how long it takes until the next attempt, if the first was lost `elapsed` ago.
+    pub(crate) fn time_to_next_attempt(self, elapsed: Duration) -> Duration {
+        const FIRST_WAIT: Duration = Duration::from_millis(210);
+        const LONGEST_WAIT: Duration = Duration::from_secs(120);
+        if self == Retransmission::Immediate {
+            return Duration::ZERO;
+        }
+
+        let mut attempt = FIRST_WAIT;
+        while attempt < elapsed {
+            attempt += attempt.min(LONGEST_WAIT);
+        }
+        attempt.saturating_sub(elapsed)
+    }
+}
+
 /// A wait that is drawn from a range.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct UniformBackoff {

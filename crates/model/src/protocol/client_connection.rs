@@ -1,6 +1,6 @@
 //! A client's connection to the lock service: its timeouts, and what it retries.
 
-use super::backoff::{ExponentialBackoff, ReconnectBackoff};
+use super::backoff::{ExponentialBackoff, ReconnectBackoff, Retransmission};
 use crate::random::{Backoff, Random};
 use crate::time::Duration;
 
@@ -20,6 +20,8 @@ pub struct ClientConnection {
     pub connect_timeout: Duration,
     /// The wait before a new connection.
     pub reconnect: ReconnectBackoff,
+    /// When TCP resends what a partition has dropped, unless the transport is ideal.
+    pub retransmission: Retransmission,
     /// How often the client itself resends a request that has failed.
     pub resends: Resends,
     /// What the client does when no server replies to an attempt to acquire or release the lock.
@@ -40,6 +42,7 @@ impl ClientConnection {
         silence_timeout: None,
         connect_timeout: Duration::ZERO,
         reconnect: ReconnectBackoff::IMMEDIATE,
+        retransmission: Retransmission::Doubling,
         resends: Resends::NONE,
         on_error: RequestErrorPolicy::LikeDenial,
         renewal_retry: RenewalRetry::OnTimeout,
@@ -85,6 +88,18 @@ impl ClientConnection {
         Some(detection.max(random.backoff_up_to(self.connect_timeout) + backoff.draw(random)))
     }
 
+    /// Returns how long a message still takes once a partition heals, which has dropped it for `elapsed`.
+    /// A client that replaces its silent connection sooner sends it on the new one.
+    pub(crate) fn time_to_retransmit(&self, elapsed: Duration) -> Duration {
+        let wait = self.retransmission.time_to_next_attempt(elapsed);
+        match self.silence_timeout {
+            Some(timeout) if self.transport == Transport::LongLived => {
+                wait.min(timeout.saturating_sub(elapsed))
+            }
+            _ => wait,
+        }
+    }
+
     /// Returns the connection with the quickest retries that a real client can make. By default, it
     /// describes the slowest.
     pub(crate) fn best_case(self) -> ClientConnection {
@@ -93,15 +108,16 @@ impl ClientConnection {
             RenewalRetry::After(_) | RenewalRetry::NextInterval(_) => RenewalRetry::OnTimeout,
             other => other,
         };
-        ClientConnection { acquire_timeout: None, renewal_retry, ..self }
+        let retransmission = Retransmission::Immediate;
+        ClientConnection { acquire_timeout: None, retransmission, renewal_retry, ..self }
     }
 }
 
 /// How a client library uses its connections to the lock service, which decides what a delayed or
 /// lost message does to later messages.
 ///
-/// On a real connection, TCP retransmits a message that a partition has dropped. It arrives one
-/// latency after the partition heals, unless the client has closed that connection by then.
+/// On a real connection, TCP retransmits a message that a partition has dropped. It does so at its
+/// next attempt after the partition heals, unless the client has closed that connection by then.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Transport {
     /// One idealized connection that never breaks. Later messages queue behind a delayed message,

@@ -17,7 +17,9 @@ mod server;
 mod sessions;
 
 pub(crate) use backoff::MAX_GROWTH_STEPS;
-pub use backoff::{BackoffJitter, ExponentialBackoff, ReconnectBackoff, UniformBackoff};
+pub use backoff::{
+    BackoffJitter, ExponentialBackoff, ReconnectBackoff, Retransmission, UniformBackoff,
+};
 pub(crate) use client::LockClient;
 pub use client_connection::{
     ClientConnection, RenewalRetry, RequestErrorPolicy, RequestTimeout, Resends, Transport,

@@ -1,13 +1,14 @@
 //! What an outage does to the clients' connections, and how they recover from it.
 
 use super::Actors;
-use crate::broken_links::BrokenLink;
+use crate::broken_connections::BrokenConnection;
 use crate::context::Context;
 use crate::event::{DisconnectionCause, EventKind, MessageTopic};
 use crate::event_queue::ScheduledEvent;
 use crate::fact::{Effect, Fact, MessageFate};
 use crate::fault::OutageMode;
 use crate::message::{Envelope, Message};
+use crate::network::KeptMessage;
 use crate::node::{ClientId, Node, ServerId};
 use crate::protocol::{ReconnectBackoff, Transport};
 use crate::time::{Duration, Time};
@@ -36,11 +37,13 @@ impl Actors<'_> {
         context.fail(&envelope, fate, Effect::Outage(mode));
 
         match mode {
-            OutageMode::Hang if !is_ideal => context.network.keep_for_retransmission(envelope),
+            OutageMode::Hang if !is_ideal => {
+                context.network.keep_for_retransmission(envelope, context.now)
+            }
             OutageMode::Drop if connection.stays_silent() => {
-                let link = broken_by_outage(client, DisconnectionCause::Silence, context.now);
-                context.report(Fact::ConnectionBroken(link.effect()));
-                context.add_broken_link(link);
+                let broken = broken_by_outage(client, DisconnectionCause::Silence, context.now);
+                context.report(Fact::ConnectionBroken(broken.effect()));
+                context.add_broken_connection(broken);
             }
             OutageMode::Drop if !is_ideal => {}
             _ if connection.queues_requests() => {}
@@ -50,9 +53,10 @@ impl Actors<'_> {
 
     /// Resets every connection, because the servers have begun to refuse them.
     pub(super) fn reset_connections(&mut self, context: &mut Context) {
-        let silent = context.network.broken_links.take_silent(None);
+        let silent = context.network.broken_connections.take_silent(None);
         let is_waiting = |id: &ClientId| {
-            context.network.has_kept_message(*id) || silent.iter().any(|link| link.client == *id)
+            context.network.has_kept_message(*id)
+                || silent.iter().any(|broken| broken.client == *id)
         };
         let waiting: Vec<ClientId> = self.config.setup.client_ids().filter(is_waiting).collect();
         context.network.cancel_retransmissions(None);
@@ -65,38 +69,42 @@ impl Actors<'_> {
         }
         for client in self.config.setup.client_ids() {
             // A client that has not reconnected since an earlier outage keeps its backoff.
-            let earlier = context.network.broken_links.take(|link| link.client == client);
-            let since = earlier.first().map_or(context.now, |link| link.since);
-            context.add_broken_link(broken_by_outage(client, DisconnectionCause::Backoff, since));
+            let earlier = context.network.broken_connections.take(|broken| broken.client == client);
+            let since = earlier.first().map_or(context.now, |broken| broken.since);
+            context.add_broken_connection(broken_by_outage(
+                client,
+                DisconnectionCause::Backoff,
+                since,
+            ));
         }
     }
 
     /// Answers the requests that have hung, and decides when each broken connection is replaced. The
     /// attempts to reconnect during the outage have all failed, so they need not be simulated.
     pub(super) fn recover_connections(&mut self, context: &mut Context) {
-        for link in context.network.broken_links.take(|link| link.until.is_none()) {
-            let elapsed = context.now.since(link.since);
-            let wait = match (link.cause, context.connection.reconnect) {
+        for broken in context.network.broken_connections.take(|broken| broken.until.is_none()) {
+            let elapsed = context.now.since(broken.since);
+            let wait = match (broken.cause, context.connection.reconnect) {
                 (DisconnectionCause::Backoff, ReconnectBackoff::Exponential(backoff)) => {
                     Some(backoff.time_to_next_attempt(elapsed, context.random))
                 }
                 _ => context.connection.time_to_replace(elapsed, context.random),
             };
-            if self.has_exited(link.client) {
+            if self.has_exited(broken.client) {
                 continue;
             }
 
             let until = wait.map_or(Time::NEVER, |wait| context.now + wait);
-            if link.cause == DisconnectionCause::Backoff {
-                context.report(Fact::ConnectionBroken(link.effect()));
+            if broken.cause == DisconnectionCause::Backoff {
+                context.report(Fact::ConnectionBroken(broken.effect()));
             }
-            let event = EventKind::StillDisconnected { cause: link.cause, until };
-            context.emit(Node::Client(link.client), event);
-            context.add_broken_link(BrokenLink { until: Some(until), ..link });
+            let event = EventKind::StillDisconnected { cause: broken.cause, until };
+            context.emit(Node::Client(broken.client), event);
+            context.add_broken_connection(BrokenConnection { until: Some(until), ..broken });
         }
 
         for id in self.config.setup.client_ids() {
-            for envelope in context.network.take_retransmissions(id) {
+            for KeptMessage { envelope, .. } in context.network.take_retransmissions(id) {
                 if !self.clients[id.index()].awaits(&envelope.message, context.now) {
                     continue;
                 }
@@ -112,15 +120,15 @@ impl Actors<'_> {
     /// Replaces the broken connections of `client` that are due.
     pub(super) fn reconnect(&mut self, client: ClientId, context: &mut Context) {
         let due = Some(context.now);
-        let is_due = |link: &BrokenLink| link.client == client && link.until == due;
-        for link in context.network.broken_links.take(is_due) {
+        let is_due = |broken: &BrokenConnection| broken.client == client && broken.until == due;
+        for broken in context.network.broken_connections.take(is_due) {
             // Only an outage breaks all connections at once, and only that is reported.
-            if link.server.is_none() && !self.has_exited(client) {
+            if broken.server.is_none() && !self.has_exited(client) {
                 context.emit(Node::Client(client), EventKind::Reconnected);
             }
             context.network.clear_backlog(client);
             self.service.on_connectivity_change(client, context);
-            self.replace_connection(client, link.server, context);
+            self.replace_connection(client, broken.server, context);
         }
     }
 
@@ -129,7 +137,7 @@ impl Actors<'_> {
         if context.connection.transport == Transport::Ideal {
             return;
         }
-        context.network.broken_links.take_silent(server);
+        context.network.broken_connections.take_silent(server);
         for client in self.config.setup.client_ids() {
             self.replace_connection(client, server, context);
         }
@@ -154,8 +162,8 @@ impl Actors<'_> {
 }
 
 /// Returns all connections of `client`, as an outage has broken them at `since`.
-fn broken_by_outage(client: ClientId, cause: DisconnectionCause, since: Time) -> BrokenLink {
-    BrokenLink { client, server: None, cause, since, until: None }
+fn broken_by_outage(client: ClientId, cause: DisconnectionCause, since: Time) -> BrokenConnection {
+    BrokenConnection { client, server: None, cause, since, until: None }
 }
 
 /// Makes the requests that are in flight on the link of `held` arrive after it, if it is sent now.

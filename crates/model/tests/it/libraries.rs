@@ -216,7 +216,7 @@ fn node_redlock_leader_overlaps_during_its_last_retry_unless_it_has_its_own_time
 }
 
 #[test]
-fn request_arrives_as_soon_as_a_short_partition_heals_on_every_real_transport() {
+fn request_is_resent_by_tcp_after_a_short_partition_on_every_real_transport() {
     for library in [
         "redis-py",
         "node-redlock",
@@ -230,7 +230,7 @@ fn request_arrives_as_soon_as_a_short_partition_heals_on_every_real_transport() 
         let run = run_query(&format!(
             "library={library}&starts=0,2&scenario=custom&faults=partition:A-service:0.001:0.3"
         ));
-        assert_eq!(grant_time(&run, A), at_millis(321), "{library}");
+        assert_eq!(grant_time(&run, A), at_millis(460), "{library}");
     }
 }
 
@@ -240,7 +240,7 @@ fn request_that_has_timed_out_is_retransmitted_only_if_its_connection_stays_open
         let run = run_query(&format!(
             "library={library}&workload=cron&lease=5&starts=0,20&scenario=custom&faults=partition:A-service:0.001:10"
         ));
-        grant_time(&run, A) == at_millis(10_021)
+        grant_time(&run, A) == at_millis(13_480)
     };
     let clients =
         ["redis-py&request-retries=0", "shedlock&request-timeout=1", "shedlock", "redisson"];
@@ -250,7 +250,7 @@ fn request_that_has_timed_out_is_retransmitted_only_if_its_connection_stays_open
 #[test]
 fn lease_of_a_late_request_counts_from_its_arrival_unless_it_has_read_the_clock_before() {
     for (library, expiry) in
-        [("redis-py", 3_322), ("shedlock", 3_021), ("shedlock&db-time=on", 3_021)]
+        [("redis-py", 3_461), ("shedlock", 3_021), ("shedlock&db-time=on", 3_021)]
     {
         let run = run_query(&format!(
             "library={library}&lease=3&work=4&starts=0,2&scenario=custom&faults=partition:A-service:0.001:0.3"
@@ -304,4 +304,15 @@ fn only_a_running_patroni_acquires_its_free_key_again() {
             .count()
     };
     assert_eq!(["revoke:A:1", "delay:A-service:9:8,stop:A:12"].map(grants), [2, 1]);
+}
+
+#[test]
+fn tcp_doubles_its_wait_until_it_resends_what_a_partition_has_dropped() {
+    for (partition, resent_at) in [(2.1, 3_360), (3.6, 6_720), (7.1, 13_440)] {
+        let query = format!(
+            "library=etcd&lease=60&latency=0&starts=1,30&scenario=custom&faults=partition:A-service:1:{partition}"
+        );
+        let acquired = locksim_test_support::first_acquisition(&run_query(&query), A).0;
+        assert_eq!(acquired, at_millis(1_000 + resent_at), "{query}");
+    }
 }

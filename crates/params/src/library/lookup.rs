@@ -66,7 +66,7 @@ impl Params {
 
     /// Returns the selected library's notes on a topic.
     pub fn notes_on(&self, topic: NoteTopic) -> impl Iterator<Item = &'static str> + use<> {
-        let notes = self.library().map_or(&[][..], |library| library.notes);
+        let notes = self.library().map_or(&[][..], |library| library.guide().notes);
         notes.iter().filter(move |note| note.topic == topic).map(|note| note.text)
     }
 

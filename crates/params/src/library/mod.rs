@@ -7,7 +7,7 @@
 //! abort. The scenario decides which clients renew their lease, because that can differ between
 //! clients.
 //!
-//! The [`LibrarySpec`] adds the URL defaults and the text that the checker shows.
+//! The [`LibrarySpec`] adds the URL defaults, and the [`LibraryGuide`] the text that the checker shows.
 
 mod connection;
 mod field;
@@ -36,8 +36,8 @@ pub use set_nx::SET_NX;
 pub use settings::Relation;
 pub use snippet::Snippet;
 pub use spec::{
-    ExampleClient, Field, FieldCondition, Language, LibraryNote, LibrarySpec, LogMessage,
-    ManualRemedy, NoteTopic, Remedy, Renewer, SymptomId, Unit, Variant,
+    ExampleClient, Field, FieldCondition, Language, LibraryGuide, LibraryNote, LibrarySpec,
+    LogMessage, ManualRemedy, NoteTopic, Remedy, Renewer, SymptomId, Unit, Variant,
 };
 
 use crate::Keyword;
@@ -87,6 +87,23 @@ impl LibrarySpec {
             LibraryId::Redsync => redsync::UNMODELED_OPTIONS,
             LibraryId::Laravel => laravel::UNMODELED_OPTIONS,
             LibraryId::Curator => curator::UNMODELED_OPTIONS,
+        }
+    }
+
+    /// Returns what the checker says about the library. This is not a field, so that a page that only
+    /// simulates the library does not download it.
+    pub fn guide(&self) -> &'static LibraryGuide {
+        match self.id {
+            LibraryId::ClientGo => &client_go::GUIDE,
+            LibraryId::Etcd => &etcd::GUIDE,
+            LibraryId::Patroni => &patroni::GUIDE,
+            LibraryId::ShedLock => &shedlock::GUIDE,
+            LibraryId::Redisson => &redisson::GUIDE,
+            LibraryId::RedisPy => &redis_py::GUIDE,
+            LibraryId::NodeRedlock => &node_redlock::GUIDE,
+            LibraryId::Redsync => &redsync::GUIDE,
+            LibraryId::Laravel => &laravel::GUIDE,
+            LibraryId::Curator => &curator::GUIDE,
         }
     }
 

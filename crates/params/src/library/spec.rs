@@ -22,8 +22,6 @@ pub struct LibrarySpec {
     pub version: &'static str,
     /// The URL of the library's source code.
     pub source_url: &'static str,
-    /// A summary for users of how the library behaves and what the model omits.
-    pub behavior: &'static str,
     /// The lock service that the library uses.
     pub service: ServiceKind,
     /// The code that renews the lease, in a run with renewals.
@@ -46,6 +44,13 @@ pub struct LibrarySpec {
     /// Whether the lock holder is itself the storage, as with Patroni's PostgreSQL primary. In that
     /// case, no separate system can check the holder's writes.
     pub manages_storage: bool,
+}
+
+/// What the checker says about a library.
+#[derive(Debug)]
+pub struct LibraryGuide {
+    /// A summary for users of how the library behaves and what the model omits.
+    pub behavior: &'static str,
     /// The messages that the library logs or throws on failure.
     pub messages: &'static [LogMessage],
     /// The fixes for common problems, in the order in which the library's documentation suggests

@@ -352,6 +352,13 @@ pub enum Derivation {
         /// The value of the other option if it is missing or zero.
         default: f64,
     },
+    /// The setting is the value, as long as another option does not exceed a limit.
+    UnlessAbove {
+        /// The name of the other option.
+        other: &'static str,
+        /// The limit.
+        max: f64,
+    },
     /// Any value but zero also depends on something that is not read.
     ZeroOnly,
 }

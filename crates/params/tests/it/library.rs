@@ -103,7 +103,7 @@ fn each_variant_renders_snippet_without_placeholders_or_harness_code() {
 #[test]
 fn each_remedy_improves_outcome() {
     for library in LibrarySpec::all() {
-        for remedy in library.remedies {
+        for remedy in library.guide().remedies {
             let change = remedy.change_query();
             let [before, after] = [&[remedy.problem_query][..], &[remedy.problem_query, &change]]
                 .map(|keys| Outcome::of(library.id.params_with(&keys.join("&")).resolve().setup()));

@@ -9,8 +9,8 @@ use super::Evaluation;
 use crate::adviser::requirement::Requirement;
 
 impl Evaluation {
-    /// Returns the settings of the connection and of the user's own renewal loop that are left open, and
-    /// with whose other values the met `requirement` may be missed.
+    /// Returns the settings of the connection and of the user's own renewal loop that are left open or
+    /// may be another client's, and with whose other values the met `requirement` may be missed.
     pub(super) fn client_guesses(&self, requirement: Requirement) -> Vec<&'static Key> {
         let lock = &self.query.lock;
         let is_unlimited = self.has_value(requirement, LimitValue::Unbounded);
@@ -24,12 +24,17 @@ impl Evaluation {
             guesses.push(&schema::INTERVAL);
         }
 
-        let is_open = |key: &&Key| {
+        let matters = |key: &&Key| {
             let has_effect = *key != &schema::SILENCE_TIMEOUT
                 || self.required.outage_modes.contains(OutageMode::Drop);
-            has_effect && lock.connection.get(key).is_none() && self.depends_on(requirement, key)
+            has_effect && self.depends_on(requirement, key)
         };
-        let open: Vec<&Key> = CONNECTION_KEYS.into_iter().filter(is_open).collect();
+        let (open, set): (Vec<&Key>, Vec<&Key>) = CONNECTION_KEYS
+            .into_iter()
+            .filter(matters)
+            .partition(|key| lock.connection.get(key).is_none());
+        guesses.extend(set.into_iter().filter(|key| self.provenance.guesses.contains(key)));
+
         let profiles = lock.connection_spec().map_or(&[][..], |spec| spec.profiles);
         let failing: Vec<&ConnectionProfile> = profiles
             .iter()

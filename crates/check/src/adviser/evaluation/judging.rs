@@ -158,14 +158,14 @@ impl Evaluation {
                 self.fails_if_switched(requirement, key) != Some(true)
             }
         };
-        // A silent connection that outlasts any usual lease leaves the other settings no say.
-        let is_silent_for_good = self.measurement(requirement).is_some_and(|measured| {
+        // A client that recovers from no silent connection is taken to miss with any usual lease.
+        let tolerates_no_drop = self.measurement(requirement).is_some_and(|measured| {
             measured.outage_limits().any(|(mode, limit)| {
                 mode == OutageMode::Drop && limit == LimitValue::Finite(Duration::ZERO)
             })
         });
         let assumed = self.assumed_settings(requirement).filter(matters);
-        assumed.filter(|key| !is_silent_for_good || CONNECTION_KEYS.contains(key)).collect()
+        assumed.filter(|key| !tolerates_no_drop || CONNECTION_KEYS.contains(key)).collect()
     }
 
     /// Returns whether `requirement` is missed with the other value of `key`, if that is a switch.

@@ -10,8 +10,8 @@ use locksim_model::{AbortPolicy, Duration, ServiceKind, Setup};
 
 use super::settings::{Relation, Rule, abort_on};
 use super::{
-    ConnectionProfile, ConnectionSpec, ExampleClient, Field, Language, LibraryId, LibraryNote,
-    LibrarySpec, LogMessage, NoteTopic, Remedy, Renewer, SymptomId, Unit, Variant,
+    ConnectionProfile, ConnectionSpec, ExampleClient, Field, Language, LibraryGuide, LibraryId,
+    LibraryNote, LibrarySpec, LogMessage, NoteTopic, Remedy, Renewer, SymptomId, Unit, Variant,
 };
 use crate::schema::{DEADLINE, INTERVAL, LEASE, MANAGER, RELEASE, SHUTDOWN, STORAGE, WORKLOAD};
 use crate::{ConnectionParams, Params, ShutdownMode};
@@ -105,7 +105,6 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     aliases: &["controller-runtime", "kubebuilder", "operator"],
     version: "0.37.2",
     source_url: "https://github.com/kubernetes/client-go/tree/master/tools/leaderelection",
-    behavior: BEHAVIOR,
     service: ServiceKind::Kubernetes,
     renewer: Renewer::Library,
     // These are the timing defaults of the core Kubernetes components.
@@ -139,6 +138,10 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     ],
     adjust: None,
     manages_storage: false,
+};
+
+pub static GUIDE: LibraryGuide = LibraryGuide {
+    behavior: BEHAVIOR,
     messages: &[
         LogMessage { text: "Failed to renew lease", symptom: SymptomId::LeaderElectionLost },
         LogMessage { text: "Error retrieving lease lock", symptom: SymptomId::LeaderElectionLost },
@@ -164,7 +167,7 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
         },
         LibraryNote {
             topic: NoteTopic::Change(&DEADLINE),
-            text: "If you call NewFromKubeconfig, pass it the new RenewDeadline too.",
+            text: "If you already call NewFromKubeconfig, pass it the new RenewDeadline too.",
         },
         LibraryNote {
             topic: NoteTopic::Change(&LEASE),

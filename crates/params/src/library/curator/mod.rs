@@ -17,8 +17,8 @@ use locksim_model::{AbortPolicy, ClientSetup, Duration, Service, ServiceKind, Se
 
 use super::settings::abort_on;
 use super::{
-    ConnectionSpec, ExampleClient, Field, FieldCondition, Language, LibraryId, LibraryNote,
-    LibrarySpec, LogMessage, NoteTopic, Remedy, Renewer, SymptomId, Unit, Variant,
+    ConnectionSpec, ExampleClient, Field, FieldCondition, Language, LibraryGuide, LibraryId,
+    LibraryNote, LibrarySpec, LogMessage, NoteTopic, Remedy, Renewer, SymptomId, Unit, Variant,
 };
 use crate::schema::{ABORT, LEASE, MAX_SESSION, TICK};
 use crate::{ConnectionParams, Params};
@@ -104,7 +104,6 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     aliases: &["LeaderLatch"],
     version: "5.9.0",
     source_url: "https://github.com/apache/curator",
-    behavior: BEHAVIOR,
     service: ServiceKind::ZooKeeper,
     renewer: Renewer::Library,
     defaults: &[(&LEASE, "60"), (&ABORT, "on")],
@@ -124,6 +123,10 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     ],
     adjust: None,
     manages_storage: false,
+};
+
+pub static GUIDE: LibraryGuide = LibraryGuide {
+    behavior: BEHAVIOR,
     messages: &[
         LogMessage {
             text: "Session timeout has elapsed while SUSPENDED",

@@ -20,8 +20,8 @@ use locksim_model::{AbortPolicy, Duration, Service, ServiceKind, Setup};
 
 use super::settings::abort_on;
 use super::{
-    ConnectionSpec, ExampleClient, Field, FieldCondition, Language, LibraryId, LibrarySpec,
-    LogMessage, Remedy, Renewer, SymptomId, Unit, Variant,
+    ConnectionSpec, ExampleClient, Field, FieldCondition, Language, LibraryGuide, LibraryId,
+    LibrarySpec, LogMessage, Remedy, Renewer, SymptomId, Unit, Variant,
 };
 use crate::schema::{LEASE, RECHECK};
 use crate::{ConnectionParams, Params};
@@ -106,7 +106,6 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     aliases: &[],
     version: "3.7.4",
     source_url: "https://github.com/etcd-io/etcd/tree/main/client/v3/concurrency",
-    behavior: BEHAVIOR,
     service: ServiceKind::Etcd,
     renewer: Renewer::Library,
     defaults: &[(&LEASE, "60")],
@@ -124,6 +123,10 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     ],
     adjust: None,
     manages_storage: false,
+};
+
+pub static GUIDE: LibraryGuide = LibraryGuide {
+    behavior: BEHAVIOR,
     messages: &[LogMessage {
         text: "etcdserver: requested lease not found",
         symptom: SymptomId::SessionExpired,

@@ -24,7 +24,7 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
         ),
         (
             &RECONNECT,
-            "In DialOptions, pass grpc.WithConnectParams a backoff whose BaseDelay and MaxDelay are 0.2 s.",
+            "In DialOptions, pass grpc.WithConnectParams a backoff whose BaseDelay and MaxDelay are 0.2 s, and a MinConnectTimeout of 5 s. Without that, each attempt to connect would have only 0.2 s.",
         ),
     ],
     options: &[
@@ -34,7 +34,16 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
             ValueSyntax::NANOS,
             &[Named("MaxDelay"), Argument("WithBackoffMaxDelay")],
         )
-        .requiring(&["connectparams", "withbackoff"]),
+        .requiring(&["connectparams", "withbackoff"])
+        .derived(Derivation::UnlessAbove { other: "gRPC’s BaseDelay", max: 1.0 }),
+        OptionSyntax::unmodeled("gRPC’s BaseDelay", ValueSyntax::NANOS, &[Named("BaseDelay")])
+            .requiring(&["connectparams"]),
+        OptionSyntax::of_connection(
+            "gRPC’s keepalive",
+            &SILENCE_TIMEOUT,
+            ValueSyntax::Opaque("it replaces DialKeepAliveTime"),
+            &[Call("WithKeepaliveParams")],
+        ),
         OptionSyntax::of_connection(
             "DialKeepAliveTime",
             &SILENCE_TIMEOUT,

@@ -13,7 +13,8 @@ use locksim_model::protocol::{
 use locksim_model::{Duration, Service, ServiceKind, Setup};
 
 use super::{
-    ConnectionSpec, Field, LibraryId, LibraryNote, LibrarySpec, NoteTopic, Remedy, Renewer, Unit,
+    ConnectionSpec, Field, LibraryGuide, LibraryId, LibraryNote, LibrarySpec, NoteTopic, Remedy,
+    Renewer, Unit,
 };
 use crate::Params;
 use crate::schema::{LEASE, ONCE, RELEASE, WORKLOAD};
@@ -65,7 +66,6 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     aliases: &["withoutOverlapping"],
     version: "13",
     source_url: "https://github.com/laravel/framework/tree/13.x/src/Illuminate/Console/Scheduling",
-    behavior: BEHAVIOR,
     service: ServiceKind::Redis,
     renewer: Renewer::Application,
     defaults: &[(&WORKLOAD, "cron"), (&LEASE, "24h"), (&RELEASE, "naive")],
@@ -78,6 +78,10 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     ],
     adjust: None,
     manages_storage: false,
+};
+
+pub static GUIDE: LibraryGuide = LibraryGuide {
+    behavior: BEHAVIOR,
     messages: &[],
     remedies: &[
         Remedy {

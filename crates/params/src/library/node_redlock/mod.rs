@@ -20,8 +20,8 @@ use locksim_model::{AbortPolicy, Duration, Service, ServiceKind, Setup};
 
 use super::settings::{Relation, Rule, abort_on};
 use super::{
-    ConnectionSpec, ExampleClient, Field, FieldCondition, Language, LibraryId, LibraryNote,
-    LibrarySpec, LogMessage, NoteTopic, Remedy, Renewer, SymptomId, Unit, Variant,
+    ConnectionSpec, ExampleClient, Field, FieldCondition, Language, LibraryGuide, LibraryId,
+    LibraryNote, LibrarySpec, LogMessage, NoteTopic, Remedy, Renewer, SymptomId, Unit, Variant,
 };
 use crate::schema::{LEASE, NODES, RENEW, RENEW_THRESHOLD, RETRY, TRIES};
 use crate::{ConnectionParams, Params};
@@ -168,7 +168,6 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     aliases: &[],
     version: "5.0.0-beta.2",
     source_url: "https://github.com/mike-marcacci/node-redlock",
-    behavior: BEHAVIOR,
     service: ServiceKind::Redlock,
     renewer: Renewer::Library,
     // The library has no default for `duration`, so the simulator's default lease is used.
@@ -192,6 +191,10 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     ],
     adjust: None,
     manages_storage: false,
+};
+
+pub static GUIDE: LibraryGuide = LibraryGuide {
+    behavior: BEHAVIOR,
     messages: &[
         LogMessage {
             text: "The operation was unable to achieve a quorum during its retry window",

@@ -49,7 +49,10 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
     tuning: &[
         (&REQUEST_TIMEOUT, "Pass commandTimeout: 500 and maxRetriesPerRequest: 0 to ioredis."),
         (&SILENCE_TIMEOUT, "Pass socketTimeout: 500 and connectTimeout: 500 to ioredis."),
-        (&RECONNECT, "Pass retryStrategy: () => 100 to ioredis."),
+        (
+            &RECONNECT,
+            "Pass retryStrategy: () => 100 to ioredis, and state reconnect=0.1, because a function is not read.",
+        ),
     ],
     options: &[
         OptionSyntax::of_connection(
@@ -67,7 +70,7 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
         OptionSyntax::of_connection(
             "retryStrategy",
             &RECONNECT,
-            ValueSyntax::Opaque("it is a function"),
+            ValueSyntax::Opaque("a function is not read"),
             &[Named("retryStrategy"), Call("retryStrategy")],
         ),
         OptionSyntax::adding("retryJitter", Unmodeled::Backoff, &[Named("retryJitter")]),

@@ -23,8 +23,8 @@ use locksim_model::{AbortPolicy, Duration, ServiceKind, Setup};
 
 use super::settings::{Relation, Rule, abort_on};
 use super::{
-    ConnectionSpec, ExampleClient, Field, Language, LibraryId, LibraryNote, LibrarySpec,
-    LogMessage, ManualRemedy, NoteTopic, Remedy, Renewer, SymptomId, Unit, Variant,
+    ConnectionSpec, ExampleClient, Field, Language, LibraryGuide, LibraryId, LibraryNote,
+    LibrarySpec, LogMessage, ManualRemedy, NoteTopic, Remedy, Renewer, SymptomId, Unit, Variant,
 };
 use crate::schema::{DEADLINE, INTERVAL, LEASE, RETRY_WORK, STORAGE, WORKLOAD};
 use crate::{ConnectionParams, Params};
@@ -156,7 +156,6 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     aliases: &[],
     version: "4.1.5",
     source_url: "https://github.com/patroni/patroni",
-    behavior: BEHAVIOR,
     service: ServiceKind::Etcd,
     renewer: Renewer::Library,
     defaults: &[
@@ -176,6 +175,10 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     ],
     adjust: Some(adjust_timeouts),
     manages_storage: true,
+};
+
+pub static GUIDE: LibraryGuide = LibraryGuide {
+    behavior: BEHAVIOR,
     messages: &[
         LogMessage { text: "Violated the rule", symptom: SymptomId::PrimaryDemoted },
         LogMessage {

@@ -16,8 +16,9 @@ use locksim_model::{AbortPolicy, ClientId, Duration, RenewalPolicy, Service, Ser
 
 use super::settings::abort_on;
 use super::{
-    ConnectionProfile, ConnectionSpec, ExampleClient, Field, FieldCondition, Language, LibraryId,
-    LibraryNote, LibrarySpec, LogMessage, NoteTopic, Remedy, Renewer, SymptomId, Unit, Variant,
+    ConnectionProfile, ConnectionSpec, ExampleClient, Field, FieldCondition, Language,
+    LibraryGuide, LibraryId, LibraryNote, LibrarySpec, LogMessage, NoteTopic, Remedy, Renewer,
+    SymptomId, Unit, Variant,
 };
 use crate::schema::{LEASE, MAX_WAIT, RENEW, RETRY};
 use crate::{ConnectionParams, Params, RenewRetry};
@@ -133,7 +134,6 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     aliases: &[],
     version: "8.2.1",
     source_url: "https://github.com/redis/redis-py/blob/master/redis/lock.py",
-    behavior: BEHAVIOR,
     service: ServiceKind::Redis,
     renewer: Renewer::Application,
     defaults: &[(&LEASE, "none"), (&RETRY, "100")],
@@ -154,6 +154,10 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     ],
     adjust: None,
     manages_storage: false,
+};
+
+pub static GUIDE: LibraryGuide = LibraryGuide {
+    behavior: BEHAVIOR,
     messages: &[
         LogMessage {
             text: "Cannot release a lock that's no longer owned",

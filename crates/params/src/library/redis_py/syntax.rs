@@ -1,7 +1,7 @@
 //! How redis-py is configured in code.
 
 use crate::library::schedulers;
-use crate::library::syntax::Site::{Call, CallWithout, Keyword, Mention, Named, Positional};
+use crate::library::syntax::Site::{Call, CallWithout, Keyword, Mention, Named, Pair, Positional};
 use crate::library::syntax::{
     ConfigSyntax, Derivation, Dialect, LockSyntax, OptionSyntax, Reach, Template, Unmodeled,
     ValueSyntax,
@@ -43,6 +43,19 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
         )
         .unset_means(&REQUEST_TIMEOUT, "none"),
         OptionSyntax::of_connection(
+            "the URL’s socket_timeout",
+            &REQUEST_TIMEOUT,
+            ValueSyntax::Opaque("a timeout in the URL replaces any other"),
+            &[Call("from_url")],
+        )
+        .requiring(&["?socket_timeout=", "&socket_timeout="]),
+        OptionSyntax::of_connection(
+            "retry=None",
+            &REQUEST_RETRIES,
+            ValueSyntax::Fixed("0"),
+            &[Pair { name: "retry", value: "None" }],
+        ),
+        OptionSyntax::of_connection(
             "Retry()",
             &REQUEST_RETRIES,
             ValueSyntax::Count,
@@ -53,14 +66,14 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
         )
         .requiring(&["retry=", "redis.retry"])
         .derived(Derivation::ZeroOnly),
-        // A client that is given a pool takes the pool’s settings, which have no retries.
+        // A client that is given a pool, also by Sentinel, takes the pool’s settings, which have no retries.
         OptionSyntax {
             unless: &["retry="],
             ..OptionSyntax::of_connection(
-                "from_url()",
+                "a connection pool",
                 &REQUEST_RETRIES,
                 ValueSyntax::Fixed("0"),
-                &[Call("from_url"), Named("connection_pool")],
+                &[Call("from_url"), Named("connection_pool"), Call(".master_for")],
             )
         },
         OptionSyntax::new(

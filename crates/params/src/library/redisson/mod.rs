@@ -18,8 +18,9 @@ use locksim_model::protocol::{
 use locksim_model::{AbortPolicy, ClientSetup, Duration, ServiceKind, Setup};
 
 use super::{
-    ConnectionProfile, ConnectionSpec, ExampleClient, Field, FieldCondition, Language, LibraryId,
-    LibraryNote, LibrarySpec, LogMessage, NoteTopic, Remedy, Renewer, SymptomId, Unit, Variant,
+    ConnectionProfile, ConnectionSpec, ExampleClient, Field, FieldCondition, Language,
+    LibraryGuide, LibraryId, LibraryNote, LibrarySpec, LogMessage, NoteTopic, Remedy, Renewer,
+    SymptomId, Unit, Variant,
 };
 use crate::schema::{LEASE, MAX_WAIT, RENEW};
 use crate::{ConnectionParams, Params, RenewRetry, ranges};
@@ -132,7 +133,6 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     aliases: &[],
     version: "4.8.0",
     source_url: "https://github.com/redisson/redisson",
-    behavior: BEHAVIOR,
     service: ServiceKind::Redis,
     renewer: Renewer::Library,
     defaults: &[(&LEASE, "30"), (&RENEW, "on")],
@@ -155,6 +155,10 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     ],
     adjust: None,
     manages_storage: false,
+};
+
+pub static GUIDE: LibraryGuide = LibraryGuide {
+    behavior: BEHAVIOR,
     messages: &[
         LogMessage { text: "None of slaves were synced", symptom: SymptomId::TwoHolders },
         LogMessage {

@@ -37,7 +37,7 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
     connections: &["Redisson.create"],
     tuning: &[(
         &SILENCE_TIMEOUT,
-        "Call setPingConnectionInterval(1000) in the server’s configuration.",
+        "Call setPingConnectionInterval(1000) on useSingleServer(), or on its equivalent for your deployment.",
     )],
     options: &[
         OptionSyntax::of_connection(

@@ -14,8 +14,9 @@ use locksim_model::{AbortPolicy, Duration, Service, ServiceKind, Setup};
 
 use super::settings::abort_on;
 use super::{
-    ConnectionProfile, ConnectionSpec, ExampleClient, Field, FieldCondition, Language, LibraryId,
-    LibraryNote, LibrarySpec, LogMessage, NoteTopic, Remedy, Renewer, SymptomId, Unit, Variant,
+    ConnectionProfile, ConnectionSpec, ExampleClient, Field, FieldCondition, Language,
+    LibraryGuide, LibraryId, LibraryNote, LibrarySpec, LogMessage, NoteTopic, Remedy, Renewer,
+    SymptomId, Unit, Variant,
 };
 use crate::schema::{LEASE, NODES, RENEW, RETRY, TRIES};
 use crate::{ConnectionParams, Params, RenewRetry};
@@ -119,7 +120,6 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     aliases: &[],
     version: "4.18.1",
     source_url: "https://github.com/go-redsync/redsync",
-    behavior: BEHAVIOR,
     service: ServiceKind::Redlock,
     renewer: Renewer::Application,
     defaults: &[(&LEASE, "8"), (&TRIES, "32"), (&RETRY, "150"), (&NODES, "1")],
@@ -144,6 +144,10 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     ],
     adjust: None,
     manages_storage: false,
+};
+
+pub static GUIDE: LibraryGuide = LibraryGuide {
+    behavior: BEHAVIOR,
     messages: &[
         LogMessage {
             text: "failed to unlock, lock was already expired",

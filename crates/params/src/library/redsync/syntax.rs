@@ -6,7 +6,19 @@ use crate::library::syntax::{
     ConfigSyntax, Dialect, ExternalSetting, LockSyntax, OptionSyntax, Reach, Template, Unmodeled,
     ValueSyntax,
 };
-use crate::schema::{LEASE, RENEW, RENEW_RETRY, REQUEST_RETRIES, REQUEST_TIMEOUT, RETRY, TRIES};
+use crate::schema::{
+    Key, LEASE, RENEW, RENEW_RETRY, REQUEST_RETRIES, REQUEST_TIMEOUT, RETRY, TRIES,
+};
+
+/// Describes a pool of another driver than go-redis, which leaves the setting `key` unknown.
+const fn other_driver(key: &'static Key) -> OptionSyntax {
+    OptionSyntax::of_connection(
+        "the Redis driver",
+        key,
+        ValueSyntax::Opaque("only the options of go-redis are read"),
+        &[Call("redigo.NewPool"), Call("rueidis.NewPool"), Call("valkeygo.NewPool")],
+    )
+}
 
 pub static SYNTAX: ConfigSyntax = ConfigSyntax {
     package: &["redsync"],
@@ -46,6 +58,8 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
         )
         .zero_selects("auto")
         .unset_means(&REQUEST_RETRIES, "0"),
+        other_driver(&REQUEST_TIMEOUT),
+        other_driver(&REQUEST_RETRIES),
         OptionSyntax::adding(
             "the backoff",
             Unmodeled::Backoff,

@@ -15,8 +15,8 @@ use locksim_model::{Duration, Service, ServiceKind, Setup, Workload};
 
 use super::settings::{Relation, Rule};
 use super::{
-    ConnectionSpec, ExampleClient, Field, FieldCondition, Language, LibraryId, LibrarySpec,
-    LogMessage, Remedy, Renewer, SymptomId, Unit, Variant,
+    ConnectionSpec, ExampleClient, Field, FieldCondition, Language, LibraryGuide, LibraryId,
+    LibrarySpec, LogMessage, Remedy, Renewer, SymptomId, Unit, Variant,
 };
 use crate::schema::{DB_TIME, EVERY, HOLD, LEASE, RENEW, SCHEDULE, WORKLOAD};
 use crate::{ConnectionParams, Params};
@@ -104,7 +104,6 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     aliases: &[],
     version: "7.10.1",
     source_url: "https://github.com/lukas-krecan/ShedLock",
-    behavior: BEHAVIOR,
     service: ServiceKind::ShedLock,
     renewer: Renewer::Component("KeepAliveLockProvider"),
     defaults: &[(&WORKLOAD, "cron"), (&LEASE, "10m"), (&EVERY, "1h")],
@@ -129,6 +128,10 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     ],
     adjust: None,
     manages_storage: false,
+};
+
+pub static GUIDE: LibraryGuide = LibraryGuide {
+    behavior: BEHAVIOR,
     messages: &[LogMessage { text: "Can't extend lock", symptom: SymptomId::RenewalFailed }],
     remedies: &[
         Remedy {

@@ -58,7 +58,9 @@ fn describe_streak(streak: FailedMessages, trace: &Trace) -> String {
         }
         MessageFate::Delayed => return format!("{message} is held up by the {fault}."),
         MessageFate::Retransmitted => {
-            return format!("{message} was lost in the {fault}, and TCP now sends it again.");
+            return format!(
+                "{message} was lost in the {fault}, and TCP sends it again once its backoff is over."
+            );
         }
         MessageFate::Dropped if kind == FaultKind::MessageLoss => {
             "is lost on the silent connection".into()

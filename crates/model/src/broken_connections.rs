@@ -7,7 +7,7 @@ use crate::time::Time;
 
 /// A connection that has gone silent or has been reset.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub struct BrokenLink {
+pub struct BrokenConnection {
     pub client: ClientId,
     /// The server at the other end, or `None` for all of them.
     pub server: Option<ServerId>,
@@ -19,7 +19,7 @@ pub struct BrokenLink {
     pub until: Option<Time>,
 }
 
-impl BrokenLink {
+impl BrokenConnection {
     /// Returns what the connection does to messages.
     pub fn effect(&self) -> Effect {
         match self.cause {
@@ -31,33 +31,34 @@ impl BrokenLink {
 
 /// The broken connections of all clients.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
-pub struct BrokenLinks(Vec<BrokenLink>);
+pub struct BrokenConnections(Vec<BrokenConnection>);
 
-impl BrokenLinks {
-    pub fn add(&mut self, link: BrokenLink) {
-        self.0.push(link);
+impl BrokenConnections {
+    pub fn add(&mut self, broken: BrokenConnection) {
+        self.0.push(broken);
     }
 
     /// Removes and returns the connections that satisfy `matches`.
-    pub fn take(&mut self, matches: impl Fn(&BrokenLink) -> bool) -> Vec<BrokenLink> {
-        self.0.extract_if(.., |link| matches(link)).collect()
+    pub fn take(&mut self, matches: impl Fn(&BrokenConnection) -> bool) -> Vec<BrokenConnection> {
+        self.0.extract_if(.., |broken| matches(broken)).collect()
     }
 
     /// Removes and returns the silent connections to one server, or to any if `None`.
-    pub fn take_silent(&mut self, server: Option<ServerId>) -> Vec<BrokenLink> {
-        self.take(|link| {
-            link.cause == DisconnectionCause::Silence && (server.is_none() || link.server == server)
+    pub fn take_silent(&mut self, server: Option<ServerId>) -> Vec<BrokenConnection> {
+        self.take(|broken| {
+            broken.cause == DisconnectionCause::Silence
+                && (server.is_none() || broken.server == server)
         })
     }
 
     /// Returns what keeps messages between `client` and `server` from being carried. While the servers
     /// refuse connections, a request counts as an attempt to connect, and so reaches them.
     pub fn obstacle(&self, client: ClientId, server: ServerId) -> Option<Effect> {
-        let blocks = |link: &&BrokenLink| {
-            link.client == client
-                && link.server.is_none_or(|own| own == server)
-                && (link.cause == DisconnectionCause::Silence || link.until.is_some())
+        let blocks = |broken: &&BrokenConnection| {
+            broken.client == client
+                && broken.server.is_none_or(|own| own == server)
+                && (broken.cause == DisconnectionCause::Silence || broken.until.is_some())
         };
-        self.0.iter().find(blocks).map(BrokenLink::effect)
+        self.0.iter().find(blocks).map(BrokenConnection::effect)
     }
 }
