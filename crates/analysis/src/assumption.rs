@@ -5,6 +5,7 @@ mod runs;
 
 pub use limits::{Condition, LimitKind, can_renewal_end_hold, is_evictable};
 use locksim_model::activity::{Activity, Blocker};
+use locksim_model::causes::ObservedFault;
 use locksim_model::engine::StepBudget;
 use locksim_model::event::{LockEndReason, MessageTopic};
 use locksim_model::fact::MessageFate;
@@ -266,21 +267,7 @@ impl Assumption {
         let faults = |kinds: &'static [FaultKind]| {
             causes.faults.iter().filter(move |observed| kinds.contains(&observed.fault.kind))
         };
-        let hits_holder = |kinds| {
-            faults(kinds).any(|observed| {
-                run.tenures.iter().any(|tenure| {
-                    let is_held = tenure.event < observed.event
-                        && tenure.end.is_none_or(|end| observed.event < end.event);
-                    let is_affected = observed.fault.kind == SplitBrain
-                        || observed
-                            .fault
-                            .target
-                            .client()
-                            .is_none_or(|client| client == tenure.client);
-                    is_held && is_affected
-                })
-            })
-        };
+        let hits_holder = |kinds| faults(kinds).any(|observed| affects_holder(run, observed));
         let mut renewals = causes
             .failed_messages
             .iter()
@@ -361,6 +348,17 @@ impl Assumption {
             }
         }
     }
+}
+
+/// Returns whether a fault takes effect while a client that it affects holds the lock.
+fn affects_holder(run: &Run, observed: &ObservedFault) -> bool {
+    run.tenures.iter().any(|tenure| {
+        let is_held = tenure.event < observed.event
+            && tenure.end.is_none_or(|end| observed.event < end.event);
+        let is_affected = observed.fault.kind == FaultKind::SplitBrain
+            || observed.fault.target.client().is_none_or(|client| client == tenure.client);
+        is_held && is_affected
+    })
 }
 
 fn has_zero_lock_delay(setup: &Setup) -> bool {

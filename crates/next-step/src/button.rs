@@ -1,7 +1,7 @@
 //! The label of the next-step button below the verdict.
 
 use locksim_model::StorageCheckKind;
-use locksim_params::{Key, Params, Resolved, schema};
+use locksim_params::{CONNECTION_KEYS, Key, Params, Resolved, schema};
 use locksim_view::text::{
     format_duration, join_with_and, scenario_clause, storage_check_name, workload_name,
 };
@@ -134,16 +134,22 @@ fn describe_settings(changed: KeySet, params: &Params) -> String {
             format_duration(params.get(key).duration()?)
         ))
     };
-    let durations: Vec<String> = changed.keys().filter_map(describe_duration).collect();
+    // The values of a connection would not fit on the button.
+    let (connection, others): (Vec<&Key>, Vec<&Key>) =
+        changed.keys().partition(|key| CONNECTION_KEYS.contains(key));
+    let durations: Vec<String> = others.iter().copied().filter_map(describe_duration).collect();
 
     let mut phrases = Vec::new();
     if !durations.is_empty() {
         phrases.push(format!("use {}", join_with_and(&durations)));
     }
-    for key in changed.keys() {
+    for key in others {
         if describe_duration(key).is_none() {
             phrases.push(describe_change(key, params));
         }
+    }
+    if !connection.is_empty() {
+        phrases.push("tune the client’s timeouts and retries".into());
     }
     phrases.join("; ")
 }

@@ -118,7 +118,7 @@ fn requirement_fields(query: &CheckQuery) -> Vec<FormField> {
 /// Returns the usual lists of outage modes, and the current one if it is another.
 fn outage_mode_options(current: &str) -> Vec<SelectOption> {
     let mut options = vec![
-        select_option("", "refuse, hang or go silent"),
+        select_option("", "refuse, hang, drop"),
         select_option("hang,refuse", "refuse or hang"),
         select_option("refuse", "only refuse"),
         select_option("hang", "only hang"),
