@@ -7,7 +7,9 @@ test("the conformance page links to runs that have the stated outcome", async ({
   await page.goto("./");
   await page.getByRole("link", { name: "Tested against real servers" }).click();
   await page.getByRole("heading", { name: "Real storage" }).click();
-  const row = page.getByRole("table", { name: "Redlock" }).getByRole("row", { name: /Clock jump/ });
+  // A search by role in the whole page, with its hundreds of cases, takes seconds.
+  const part = page.locator("details.part[open]");
+  const row = part.getByRole("table", { name: "Redlock" }).getByRole("row", { name: /Clock jump/ });
   await row.getByRole("link", { name: "A’s write is lost" }).click();
   await expect(page).toHaveURL(/\?library=redsync&.*jump:redis3/);
   await expect(caption(page)).toHaveText("A’s write is lost.");
