@@ -46,8 +46,8 @@ enumerable! {
         Revoke,
         /// An outage that resets the connections, and in which every request fails immediately.
         RefusingOutage,
-        /// An outage after which the connections that it has hit stay silent, while new ones work: a
-        /// host has died, and another has taken its place.
+        /// An outage after which the connections that it has hit stay silent, while new ones work, as
+        /// when a failed machine is replaced.
         DroppingOutage,
         /// An outage in which every request fails immediately and all servers lose their
         /// unpersisted state.

@@ -12,7 +12,6 @@ use crate::network::KeptMessage;
 use crate::node::{ClientId, Node, ServerId};
 use crate::protocol::{ReconnectBackoff, Transport};
 use crate::time::{Duration, Time};
-use crate::workload::ClientStatus;
 
 impl Actors<'_> {
     /// Handles a request that reaches the service during an outage in `mode`.
@@ -90,7 +89,7 @@ impl Actors<'_> {
                 }
                 _ => context.connection.time_to_replace(elapsed, context.random),
             };
-            if self.has_exited(broken.client) {
+            if self.clients[broken.client.index()].has_exited() {
                 continue;
             }
 
@@ -123,7 +122,7 @@ impl Actors<'_> {
         let is_due = |broken: &BrokenConnection| broken.client == client && broken.until == due;
         for broken in context.network.broken_connections.take(is_due) {
             // Only an outage breaks all connections at once, and only that is reported.
-            if broken.server.is_none() && !self.has_exited(client) {
+            if broken.server.is_none() && !self.clients[client.index()].has_exited() {
                 context.emit(Node::Client(client), EventKind::Reconnected);
             }
             context.network.clear_backlog(client);
@@ -154,10 +153,6 @@ impl Actors<'_> {
             let notice = Message::ConnectionReplaced;
             self.clients[client.index()].receive(Node::Server(from), notice, context);
         }
-    }
-
-    fn has_exited(&self, client: ClientId) -> bool {
-        self.clients[client.index()].status() == ClientStatus::Exited
     }
 }
 
