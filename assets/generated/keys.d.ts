@@ -32,7 +32,7 @@ export interface Keys {
   "renew"?: "auto" | "on" | "off" | "work";
   /** Whether clients check their lease immediately before they write. */
   "check"?: boolean | "on" | "off";
-  /** Whether clients abort their work as soon as they learn that their lease has expired. */
+  /** Whether clients abort their work as soon as they learn that their lease has expired. With redis-py, redsync, Redisson, ShedLock and Laravel, nothing else stops a holder, so this stands for a timer in your own code. With Curator’s mutex, it stands for a listener that stops the work on SUSPENDED. */
   "abort"?: boolean | "on" | "off";
   /** @deprecated Use `abort`. */
   "obey"?: Keys["abort"];
@@ -54,11 +54,13 @@ export interface Keys {
   "deadline"?: string | number;
   /** node-redlock’s `automaticExtensionThreshold`, in seconds. It has no effect if `interval` is set. */
   "renew-threshold"?: string | number;
+  /** How node-redlock’s lock is renewed. With `plain`, by `using()`, whose own retries count against the lease. With `retried`, your code sets `retryCount: 0` and retries around `using()`. With `off`, your code calls `acquire()`, and then `extend()` in a loop. */
+  "using"?: "plain" | "retried" | "off";
   /** Whether client-go’s leader election runs in a controller-runtime manager. A manager gives its requests a timeout of half the renewal deadline. */
   "manager"?: boolean | "on" | "off";
   /** Whether a client releases the lock after its write is confirmed, or as soon as it has sent the write. The latter is what happens inside a transaction. */
   "unlock"?: "confirmed" | "early";
-  /** Whether a client releases its lock when it is shut down. `auto` follows the service’s standard client library. */
+  /** Whether a client releases its lock when it is shut down. With `auto`, Laravel and Patroni do, and so does a client without `library`, except on Kubernetes and Consul. */
   "shutdown"?: "auto" | "release" | "keep";
   /** The number of clients that contend for the lock. */
   "clients"?: string | number;
@@ -76,18 +78,20 @@ export interface Keys {
   "job"?: Keys["client-a"];
   /** When each client first requests the lock, in seconds. In the `late` scenario, B starts `pause` after A instead. */
   "starts"?: string | number;
-  /** ZooKeeper’s `tickTime`, in seconds. */
+  /** ZooKeeper’s `tickTime`, in seconds. `auto` is 2, as in the sample configuration. A server without the setting uses 3. */
   "tick"?: string | number;
   /** The maximum session timeout that ZooKeeper grants (`maxSessionTimeout`), in seconds. `auto` is 20 ticks. */
   "max-session"?: string | number;
   /** @deprecated Use `max-session`. */
   "maxsession"?: Keys["max-session"];
-  /** How long a lock stays unavailable after its holder fails, in seconds. `auto` is 0 for Chubby and 15 for Consul. */
+  /** How long a lock stays unavailable after its holder fails, in seconds. `auto` is 0 for Chubby and 15 for Consul. Consul’s Go client does not send a 0, so that is 15 too, and the shortest is 0.001. */
   "lock-delay"?: string | number;
   /** @deprecated Use `lock-delay`. */
   "lockdelay"?: Keys["lock-delay"];
   /** How long a Consul holder retries its watch after an error, before it reports the lock as lost, in seconds. That is `MonitorRetries` times `MonitorRetryTime` in Go, and 3 for `consul lock`. A holder also gives up when its renewals have failed for a whole TTL, and one that does not renew retries nothing. */
   "watch-retry"?: string | number;
+  /** Whether a Consul session depends on the `serfHealth` check of its node, and so ends about 5 s after its host is partitioned or pauses. */
+  "node-check"?: boolean | "on" | "off";
   /** How long a request may go unanswered, in seconds. `half` is half of the renewal deadline, but at least 1. For this and the next four parameters, `auto` is the library’s default. Without `library`, stating one of them replaces the ideal connection by that of the service’s usual client. */
   "request-timeout"?: string | number;
   /** How long a connection that has gone silent stays in use, in seconds. With 0, client-go replaces a connection as soon as a request on it times out, as it does with HTTP/1.1. */
@@ -114,9 +118,9 @@ export interface Keys {
   "nodes"?: "1" | "3" | "5" | "7";
   /** How long Redis, Redlock and ShedLock clients wait between attempts, in milliseconds. Random jitter of up to 25% is added, unless the library has its own rule. */
   "retry"?: string | number;
-  /** The number of attempts after which a Redis, Redlock or ShedLock client gives up. It does not apply to a scheduled job. */
+  /** The number of attempts after which a Redis, Redlock or ShedLock client gives up. It does not apply with `once`. */
   "tries"?: string | number;
-  /** How long a Redis client waits for the lock before it gives up, in seconds. With `auto`, a scheduled job makes a single attempt, and other clients have no time limit. */
+  /** How long a Redis client waits for the lock before it gives up, in seconds. With `auto`, there is no time limit. A scheduled job then waits only with redis-py or Redisson, or if it has several `tries`. */
   "max-wait"?: string | number;
   /** Whether a scheduled job on Redis or Redlock also sets a Redis key for each scheduled run, and never deletes that key. Laravel’s `onOneServer()` keeps such a key for an hour. */
   "once"?: boolean | "on" | "off";
@@ -138,6 +142,20 @@ export interface Keys {
   "sequencer"?: "observed" | "checked";
   /** Whether a server that has lost its lock keys rejoins immediately, or only after every lease has expired. */
   "restart"?: "prompt" | "delayed";
+  /** Whether a second replica runs beside a Kubernetes leader, or Patroni may promote one. This and the next six parameters affect limits and checks, but no run. */
+  "standby"?: "auto" | "on" | "off";
+  /** Patroni’s `primary_start_timeout`, in seconds: how long it tries to restart a PostgreSQL that has crashed before it fails over. */
+  "start-timeout"?: string | number;
+  /** Whether all servers share the cache in which Laravel keeps its locks. The stores `file` and `array` are `local`, and so is `database` with SQLite, which a new project has. */
+  "cache"?: "auto" | "shared" | "local";
+  /** The number of threads with which Spring runs ShedLock’s jobs (`spring.task.scheduling.pool.size`). */
+  "scheduler-threads"?: string | number;
+  /** The number of `@Scheduled` methods that share those threads. */
+  "scheduled-jobs"?: string | number;
+  /** PostgreSQL’s `client_connection_check_interval`, in seconds. With 0, the query of a client that has died keeps its lock to the end. */
+  "query-check"?: string | number;
+  /** PostgreSQL’s `tcp_user_timeout`, in seconds. With 0, Linux resends a reply to a dead host for about 940 s, and sends no keepalive probe meanwhile. */
+  "user-timeout"?: string | number;
   /** The point in the run that is shown, in seconds. */
   "t"?: string | number;
   /** A legacy parameter that opens `v1/`, which shows only the figure. */

@@ -77,14 +77,14 @@ pub struct KeyGroup {
 }
 
 /// All URL parameters, grouped by topic. The most commonly used group comes first.
-pub const KEY_GROUPS: [KeyGroup; 7] = [
+pub const KEY_GROUPS: [KeyGroup; 8] = [
     KeyGroup {
         title: "Common keys",
         keys: "service scenario storage lease pause work library workload",
     },
     KeyGroup {
         title: "Clients",
-        keys: "clients renew interval deadline check abort fence-reads retry-work hold unlock shutdown every schedule renew-threshold manager",
+        keys: "clients renew interval deadline check abort fence-reads retry-work hold unlock shutdown every schedule renew-threshold using manager",
     },
     KeyGroup {
         title: "A client’s connection",
@@ -96,7 +96,11 @@ pub const KEY_GROUPS: [KeyGroup; 7] = [
     },
     KeyGroup {
         title: "Service options",
-        keys: "recheck tick max-session lock-delay sequencer token release extend lag retry tries max-wait once worst-backoff restart nodes pool keepalive db-time",
+        keys: "recheck tick max-session lock-delay node-check sequencer token release extend lag retry tries max-wait once worst-backoff restart nodes pool keepalive db-time",
+    },
+    KeyGroup {
+        title: "The deployment",
+        keys: "standby start-timeout cache scheduler-threads scheduled-jobs query-check user-timeout",
     },
     KeyGroup {
         title: "Display",

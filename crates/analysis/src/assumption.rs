@@ -1,22 +1,18 @@
-//! What a run or a limit assumes, although neither its scenario's name nor its settings say so.
+//! What a run assumes, although neither its scenario's name nor its settings say so.
 
-mod limits;
-mod runs;
-
-pub use limits::{Condition, LimitKind, can_renewal_end_hold, is_evictable};
-use locksim_model::activity::{Activity, Blocker};
 use locksim_model::causes::ObservedFault;
 use locksim_model::engine::StepBudget;
-use locksim_model::event::{LockEndReason, MessageTopic};
+use locksim_model::event::{MessageTopic, SkipReason};
 use locksim_model::fact::MessageFate;
-use locksim_model::protocol::{ClientRules, RenewalRetry};
+use locksim_model::protocol::{ClientRules, RenewalRetry, RequestErrorPolicy};
 use locksim_model::{
-    AbortPolicy, ClientId, Duration, Fault, FaultKind, JobTrigger, OutageMode, Outcome,
-    OutcomeClass, RenewalPolicy, ServiceKind, Setup,
+    AbortPolicy, ClientId, Duration, Event, EventKind, Fault, FaultKind, JobTrigger, OutageMode,
+    Outcome, OutcomeClass, RenewalPolicy, ServiceKind, Setup,
 };
 use locksim_params::library::LibraryId;
-use locksim_params::{Params, RenewalChoice, Resolved, Scenario, schema};
+use locksim_params::{Params, RenewalChoice, Resolved, Scenario, UsingMode, ranges, schema};
 
+use crate::bounds::{exceeded_attempt_timeout, renewal_after_wait};
 use crate::run::{ClientAttempt, Run};
 
 /// A choice of a scenario or of the model that can decide an outcome.
@@ -48,14 +44,10 @@ pub enum Assumption {
     OwnRetryLoop,
     /// Laravel's lock is that of its scheduler, although the workload is not a job.
     SchedulerLock,
-    /// The session is created with a lock-delay of zero, which Consul's Go client cannot request.
-    ZeroLockDelay,
     /// The application stops its work when the lock is lost, although `abort` is off.
     OwnAbort,
-    /// The application calls Consul's `Lock()` again after an error.
+    /// A waiter calls its library again after that has thrown an exception.
     RetriesAfterError,
-    /// The application stops its leader, because the library reports no lost lock.
-    OwnLeaseTimer,
     /// Nothing stops a leader, because the library reports no lost lock.
     NoLeaseTimer,
     /// After a pause, the library takes this long to send an overdue renewal.
@@ -76,8 +68,14 @@ pub enum Assumption {
     DatabaseStops,
     /// A client's clock jump does not move its cron timer.
     UnshiftedTimer,
-    /// A limit or a run relies on a setting or on code that a client does not have by default.
-    Condition(Condition),
+    /// node-redlock's retries delay neither a renewal nor an abort.
+    RetriesOutsideLibrary,
+    /// redsync waits for a reply for longer than it allows an attempt, which is this long.
+    StretchedAttempt(Duration),
+    /// A Laravel server skips a task that it is still running, although the lock is free.
+    OneCopyPerServer,
+    /// A stated fact about the deployment, which only limits allow for, does not harm the run.
+    SoundDeployment,
 }
 
 impl Assumption {
@@ -137,11 +135,9 @@ impl Assumption {
             FullGracePeriod,
             OwnRetryLoop,
             SchedulerLock,
-            ZeroLockDelay,
             OwnAbort,
             RetriesAfterError,
             NoLeaseTimer,
-            OwnLeaseTimer,
             SlowRenewalAfterPause(rules.keys().resume_delay),
             SlowNotification(rules.sessions().notification_delay),
             EarlyDeadline(rules.sessions().deadline_margin),
@@ -150,25 +146,35 @@ impl Assumption {
             CommandStops,
             DatabaseStops,
             UnshiftedTimer,
+            RetriesOutsideLibrary,
+            OneCopyPerServer,
+            SoundDeployment,
         ];
 
         let mut all = Vec::from_iter(Assumption::of_scenario(&run.resolved));
         if let Some(timeout) = setup.exceeded_request_timeout() {
             all.push(StretchedTimeout(timeout));
         }
+        all.extend(exceeded_attempt_timeout(&run.resolved).map(StretchedAttempt));
         all.extend(of_model);
         all.retain(|assumption| assumption.takes_effect(run) && assumption.matters(run, budget));
-
-        let needs_close_timers =
-            all.iter().any(|assumption| matches!(assumption, AlignedTimers | TimersWithinHold(_)));
-        let conditions = limits::Condition::of_run(run, needs_close_timers, budget);
-        all.extend(conditions.into_iter().map(Condition));
         all
     }
 
-    /// Returns whether no real client meets the assumption, so that a good outcome means nothing.
+    /// Returns whether a client with default settings does not meet the assumption, so that a good outcome
+    /// means nothing.
     pub fn is_unrealistic(self) -> bool {
-        matches!(self, Assumption::StretchedTimeout(_))
+        use Assumption::*;
+        matches!(
+            self,
+            StretchedTimeout(_)
+                | StretchedAttempt(_)
+                | RetriesAfterError
+                | RetriesOutsideLibrary
+                | OneCopyPerServer
+                | SoundDeployment
+                | UnshiftedTimer
+        )
     }
 
     /// Returns whether the run would end differently without the assumption. If the model has no
@@ -190,14 +196,21 @@ impl Assumption {
             (RenewsUntilWrite, _) if run.first_attempt(ClientId::A).lease_expired_at.is_some() => {
                 true
             }
+            // These are premises of a failure, which a default client would at most avoid.
+            (OwnRetryLoop | SchedulerLock | ImmediatePromotion, _)
+                if !outcome.class().is_violation() =>
+            {
+                false
+            }
             (_, Some(other)) => other != *run.setup() && rerun(other) != outcome.class(),
             (ImmediatePromotion | NoKnownReplica, None) => {
                 run.tenures.iter().any(|tenure| tenure.ending_fault().is_some())
             }
             // Reality is worse than these, which changes nothing once the damage is done.
-            (OwnLeaseTimer | UnshiftedTimer, None) => {
-                outcome.lost_updates + outcome.duplicates == 0
-            }
+            (
+                UnshiftedTimer | SoundDeployment | RetriesOutsideLibrary | StretchedAttempt(_),
+                None,
+            ) => outcome.lost_updates + outcome.duplicates == 0,
             (_, None) => true,
         }
     }
@@ -220,6 +233,10 @@ impl Assumption {
             }
             (LaggingReplica, _) => return edit(|params| params.lag = Duration::ZERO),
             (OwnRetryLoop, _) => return edit(|params| params.tries = Some(1)),
+            // A waiter with a time limit does not retry after an exception.
+            (RetriesAfterError, _) => {
+                setup.service = setup.service.with_polling_limits(None, Some(*ranges::FAULT.end()))
+            }
             (OwnAbort, _) => setup.renewal_abort = run.setup_without_library().renewal_abort,
             (NoRestart, _) => return Some(with_outages(&setup, FaultKind::StateLossOutage)),
             (BareMajority, _) => {
@@ -245,10 +262,20 @@ impl Assumption {
             }
             (SlowRenewalAfterPause(_) | SlowLastRetry(_) | SlowNotification(_), _) => {}
             (
-                ImmediatePromotion | FullGracePeriod | ZeroLockDelay | RetriesAfterError
-                | OwnLeaseTimer | NoLeaseTimer | StretchedTimeout(_) | EarlyDeadline(_)
-                | CommandStops | DatabaseStops | UnshiftedTimer | SchedulerLock | NoKnownReplica
-                | Condition(_),
+                ImmediatePromotion
+                | FullGracePeriod
+                | NoLeaseTimer
+                | SchedulerLock
+                | StretchedTimeout(_)
+                | StretchedAttempt(_)
+                | EarlyDeadline(_)
+                | CommandStops
+                | DatabaseStops
+                | UnshiftedTimer
+                | NoKnownReplica
+                | RetriesOutsideLibrary
+                | SoundDeployment
+                | OneCopyPerServer,
                 _,
             ) => return None,
         }
@@ -277,7 +304,7 @@ impl Assumption {
         let halts_parent = || run.is_recurring() && hits_holder(&[Crash, Pause]);
         match self {
             NoRenewal | IgnoresExpiry => run.first_attempt(ClientId::A).lease_expired_at.is_some(),
-            BareMajority | LaggingReplica | StretchedTimeout(_) | Condition(_) => true,
+            BareMajority | LaggingReplica | StretchedTimeout(_) | StretchedAttempt(_) => true,
             RenewsUntilWrite => faults(&[FaultKind::Delay]).any(|delay| {
                 let misses_renewal = delay.span.duration() > setup.renewal_interval()
                     || run.first_attempt(ClientId::A).lease_expired_at.is_some();
@@ -313,24 +340,12 @@ impl Assumption {
                     && !run.is_recurring()
                     && !causes.denials.is_empty()
             }
-            SchedulerLock => is_laravel_without_job(run.params()),
-            ZeroLockDelay => {
-                has_zero_lock_delay(setup)
-                    && run.tenures.iter().any(|tenure| {
-                        tenure.end_reason.is_some_and(|reason| reason != LockEndReason::Released)
-                    })
-            }
+            SchedulerLock => is_laravel(run) && !run.workload().is_scheduled(),
             OwnAbort => !run.workload().is_leader() && run.has_aborting_holder(),
-            RetriesAfterError => {
-                service == ServiceKind::Consul
-                    && !run.workload().is_scheduled()
-                    && refuses_waiter(run)
-            }
-            OwnLeaseTimer => {
-                run.workload().is_leader()
-                    && run.params().needs_own_lease_timer()
-                    && run.has_aborting_holder()
-            }
+            RetriesAfterError => outlasts_exception(run),
+            RetriesOutsideLibrary => needs_retries_outside_library(run),
+            SoundDeployment => is_harmed_by_deployment(run),
+            OneCopyPerServer => is_laravel(run) && skips_free_lock(run),
             NoLeaseTimer => {
                 setup.has_unaware_leaders()
                     && run.attempts().any(ClientAttempt::continues_without_lock)
@@ -361,12 +376,34 @@ fn affects_holder(run: &Run, observed: &ObservedFault) -> bool {
     })
 }
 
-fn has_zero_lock_delay(setup: &Setup) -> bool {
-    setup.service.kind() == ServiceKind::Consul && setup.profile().lock_delay().is_zero()
+fn is_laravel(run: &Run) -> bool {
+    run.params().library == Some(LibraryId::Laravel)
 }
 
-fn is_laravel_without_job(params: &Params) -> bool {
-    params.library == Some(LibraryId::Laravel) && !params.workload.is_scheduled()
+/// Returns whether a client skips its job because it is still busy, at a time when the lock is free.
+fn skips_free_lock(run: &Run) -> bool {
+    let is_free = |at| !run.setup().client_ids().any(|client| run.holds_lock(client, at));
+    run.trace.events.iter().any(|event: &Event| {
+        matches!(event.kind, EventKind::JobSkipped { reason: SkipReason::Busy, .. })
+            && is_free(event.at)
+    })
+}
+
+/// Returns whether node-redlock's own retries would make a renewal too late, or would delay an abort.
+fn needs_retries_outside_library(run: &Run) -> bool {
+    if !run.params().counts_wait_against_lease() {
+        return false;
+    }
+
+    let setup = run.setup();
+    let waits = run
+        .attempts()
+        .filter_map(|attempt| Some(attempt.acquired_at?.since(attempt.requested_at?)));
+    let first_renewal = renewal_after_wait(&run.resolved, waits.max().unwrap_or_default());
+    let retries_extension = run.params().using == UsingMode::Plain
+        && setup.profile().max_attempts() != Some(1)
+        && !run.trace.causes.abandoned_renewals.is_empty();
+    retries_extension || first_renewal + setup.profile().drift_allowance() >= setup.granted_lease()
 }
 
 /// Returns `setup` with each of its outages turned into one of this `kind`.
@@ -377,16 +414,16 @@ fn with_outages(setup: &Setup, kind: FaultKind) -> Setup {
     }))
 }
 
-/// Returns whether a client waits because Consul refuses its requests, as it also does in an election.
-fn refuses_waiter(run: &Run) -> bool {
-    let causes = &run.trace.causes;
-    causes.activities.iter().flatten().any(|own| {
-        own.activity == Activity::Waiting(Blocker::Outage)
-            && own.fault.is_some_and(|id| {
-                [FaultKind::RefusingOutage, FaultKind::StateLossOutage, FaultKind::Failover]
-                    .contains(&causes[id].fault.kind)
-            })
-    })
+/// Returns whether a waiter without any limit has a request fail, for which its library throws an
+/// exception.
+fn outlasts_exception(run: &Run) -> bool {
+    let setup = run.setup();
+    let is_unanswered =
+        |event: &Event| matches!(event.kind, EventKind::AcquireFailed { replies: 0, .. });
+    matches!(setup.client_connection().on_error, RequestErrorPolicy::Throws { .. })
+        && !setup.profile().has_bounded_wait()
+        && !run.is_recurring()
+        && run.trace.events.iter().any(is_unanswered)
 }
 
 /// Returns whether `fault` partitions a client from a single server.
@@ -401,4 +438,17 @@ fn outlives_lease(run: &Run, attempt: &ClientAttempt) -> bool {
         && attempt
             .lease_expired_at
             .is_some_and(|at| at < attempt.hold_ended_at && !run.is_lease_suspended(attempt.id, at))
+}
+
+/// Returns whether a stated fact about the deployment could make the run end worse than it does.
+fn is_harmed_by_deployment(run: &Run) -> bool {
+    let params = run.params();
+    let deployment = params.deployment;
+    let lacks_standby =
+        (schema::STANDBY.is_relevant)(params) && deployment.has_standby == Some(false);
+    let has_local_cache = is_laravel(run) && deployment.has_private_cache();
+    let drops_early = (schema::USER_TIMEOUT.is_relevant)(params)
+        && !deployment.user_timeout.is_zero()
+        && run.setup().faults.iter().any(|fault| fault.duration() >= deployment.user_timeout);
+    has_local_cache || drops_early || (lacks_standby && run.tenures.len() > 1)
 }

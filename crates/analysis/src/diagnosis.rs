@@ -9,7 +9,7 @@ use std::cell::RefCell;
 use locksim_model::engine::StepBudget;
 use locksim_model::trace::SpanKind;
 use locksim_model::{
-    ClientId, EventKind, Fault, Outcome, OutcomeClass, Property, Setup, Time, Trace,
+    ClientId, Duration, EventKind, Fault, Outcome, OutcomeClass, Property, Setup, Time, Trace,
 };
 use locksim_params::faults::print_fault;
 use locksim_params::{Key, Resolved, schema};
@@ -201,8 +201,15 @@ pub fn without_causes(run: &Resolved, causes: &[Cause]) -> Resolved {
             if causes.contains(&Cause::Fault(fault)) { None } else { Some(fault) }
         });
         for cause in causes {
-            if let Cause::Setting(key) = cause {
-                params.set(key, key.default_value());
+            match cause {
+                // The default would leave it to the library whether a job waits.
+                Cause::Setting(key)
+                    if *key == &schema::MAX_WAIT && params.workload.is_scheduled() =>
+                {
+                    params.max_wait = Some(Duration::ZERO);
+                }
+                Cause::Setting(key) => params.set(key, key.default_value()),
+                Cause::Fault(_) => {}
             }
         }
     })
@@ -247,8 +254,13 @@ pub fn candidate_causes(run: &Resolved) -> Vec<Cause> {
         .iter()
         .copied()
         .filter(|key| ![&fixed[..], &bugs, &likely, &last].iter().any(|keys| keys.contains(key)));
-    let is_changed =
-        |key: &&Key| custom.get(key) != key.default_value() && (key.is_relevant)(&custom);
+    let is_changed = |key: &&Key| {
+        if *key == &MAX_WAIT && custom.workload.is_scheduled() {
+            return run.setup().jobs_wait()
+                && (custom.max_wait.is_some() || custom.tries.is_none());
+        }
+        custom.get(key) != key.default_value() && (key.is_relevant)(&custom)
+    };
     let mut faults = run.setup().faults.to_vec();
     faults.compact_sort_by_key(|fault| fault.duration());
     (bugs.into_iter().filter(is_changed).map(Cause::Setting))

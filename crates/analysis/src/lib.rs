@@ -12,12 +12,14 @@
 //! | --- | --- |
 //! | [`failure_map`] | the outcome of every pause, at each place in the client's code |
 //! | [`data_loss_ranges`] | the fault durations that cause a lost update |
+//! | [`bounds`] | what else than the simulated faults restricts a limit |
 //! | [`table`] | the outcome of every service in every scenario |
 //! | [`comparison`] | the point at which two runs diverge |
 
 pub mod annotation;
 pub mod assumption;
 mod boundary;
+pub mod bounds;
 pub mod comparison;
 pub mod diagnosis;
 pub mod editor;

@@ -24,10 +24,14 @@ keyword_enum! {
         InvalidSettings = "invalid-settings",
         /// Clients share the pooled connection that holds the lock.
         SharedConnection = "shared-connection",
+        /// Each server keeps the lock in a cache of its own.
+        LocalCache = "local-cache",
         /// The lease is not renewed, and expires during the work.
         LeaseShorterThanWork = "lease-shorter-than-work",
         /// The lease expires between renewals.
         RenewalTooSlow = "renewal-too-slow",
+        /// The library counts a wait for the lock against its lease, and a wait can use it up.
+        WaitConsumesLease = "wait-consumes-lease",
         /// A crashed holder blocks the lock forever.
         LockNeverExpires = "lock-never-expires",
         /// A waiter whose session has expired acquires the lock anyway.
@@ -50,14 +54,14 @@ keyword_enum! {
         AcquireTimeoutTooShort = "acquire-timeout-too-short",
         /// The user has stated another duration than their files have.
         StatedValueDiffers = "stated-value-differs",
+        /// A setting is in a place where its program does not read it.
+        IgnoredSetting = "ignored-setting",
         /// The database can protect the data without a distributed lock.
         LockNotNeeded = "lock-not-needed",
         /// Storage accepts a write from a client that has lost the lock.
         UnfencedWrites = "unfenced-writes",
         /// A side effect can happen twice.
         NotIdempotent = "not-idempotent",
-        /// The library counts a wait for the lock against its lease, and a wait can use it up.
-        WaitConsumesLease = "wait-consumes-lease",
         /// A partitioned leader steps down in time only if its release request has a timeout.
         SlowRelease = "slow-release",
         /// A requirement is met with less than the safety margin.
@@ -102,6 +106,8 @@ impl FindingId {
         match self {
             InvalidSettings
             | SharedConnection
+            | LocalCache
+            | WaitConsumesLease
             | LeaseShorterThanWork
             | RenewalTooSlow
             | LockNeverExpires
@@ -115,7 +121,7 @@ impl FindingId {
             | FailoverTooSlow
             | AcquireTimeoutTooShort => Severity::Error,
             StatedValueDiffers | LockNotNeeded | UnfencedWrites | NotIdempotent
-            | WaitConsumesLease | SlowRelease | LowMargin | HoldEqualsPeriod | JobCanRepeat
+            | IgnoredSetting | SlowRelease | LowMargin | HoldEqualsPeriod | JobCanRepeat
             | ClientClocks | UncheckedRelease | UncheckedRenewal | ReleaseBeforeCommit
             | SlowFailover | LockLostInFailover => Severity::Warning,
             WaiterGivesUp | SkippedJobs | OrphanedChildProcess | WorkAfterLockLoss
@@ -156,7 +162,9 @@ impl FindingId {
             | FindingId::FailoverTooSlow
             | FindingId::LowMargin
             | FindingId::SlowFailover => vec![&schema::LEASE],
+            FindingId::LocalCache => vec![&schema::CACHE],
             FindingId::SharedConnection
+            | FindingId::IgnoredSetting
             | FindingId::StatedValueDiffers
             | FindingId::LockNotNeeded
             | FindingId::UnfencedWrites

@@ -101,7 +101,7 @@ pub fn symptom_info(id: SymptomId) -> SymptomInfo {
         SymptomId::WaiterGivesUp => info(
             "Acquiring the lock fails after a few seconds, even though nothing is broken",
             "library=node-redlock",
-            &[TooFewAttempts, LongWork, Outage],
+            &[TooFewAttempts, LongWork, Crash, Outage],
         ),
         SymptomId::JobRanTwice => info(
             "A scheduled job ran twice, on two instances",

@@ -4,9 +4,9 @@
 
 mod check;
 mod grade;
+mod limits;
 mod progress;
 
-use std::collections::BTreeMap;
 use std::error::Error;
 use std::io::{self, ErrorKind, IsTerminal as _, Write as _};
 use std::path::PathBuf;
@@ -16,11 +16,9 @@ use std::time::Instant;
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use clap::{Args, Parser, ValueEnum};
 use locksim_analysis::Run;
-use locksim_analysis::assumption::{Assumption, LimitKind};
 use locksim_model::fault::SearchTier;
-use locksim_model::limits::{DataLoss, Limit, LimitValue, Limits, OutageLimit};
 use locksim_model::search::{Bounds, FaultKinds, Search};
-use locksim_model::{FaultKind, Property, Setup};
+use locksim_model::{FaultKind, Property};
 use locksim_params::alias::Scope;
 use locksim_params::search::{parse_kinds, parse_max_faults, parse_property};
 use locksim_params::{KEYS, Keyword, Query, ResolvedQuery, extract_query};
@@ -28,12 +26,12 @@ use locksim_view::course::Exercise;
 use locksim_view::diagram;
 use locksim_view::diagram::{Diagram, Placement, Scene, Theme, svg_file};
 use locksim_view::export;
-use locksim_view::text::assumption::describe_assumption;
 use locksim_view::text::library::validation_error;
-use locksim_view::text::limits::{ASSUMPTIONS, caveats, limit_rows};
 use locksim_view::text::search::{SearchSummary, answer_label, describe_bounds};
-use locksim_view::text::{format_exact, log_text, property_clause, run_summary};
+use locksim_view::text::{log_text, property_clause, run_summary};
 use serde_json::json;
+
+use crate::limits::RealLimits;
 
 const EXAMPLES: &str = "\
 Examples:
@@ -274,95 +272,11 @@ fn replace_nbsp(text: &str) -> String {
 }
 
 fn limits(query: &ResolvedQuery, format: Format) -> String {
-    let mut limits = Limits::of(query.run().setup());
-    // No real client recovers from an outage as the ideal connection does.
-    let real = query.run().with_real_connection();
-    if real != *query.run() {
-        limits.outages = OutageLimit::all(real.setup());
-    }
-    match format {
-        Format::Text => limits_text(query, &limits),
-        Format::Json => limits_json(query, &limits),
-    }
-}
-
-/// Returns the query string of a witness, which may have the connection of the service's usual client.
-fn witness_query(query: &ResolvedQuery, witness: &Setup) -> Option<String> {
-    let run = query.run();
-    run.query_for(witness).or_else(|| run.with_real_connection().query_for(witness))
-}
-
-/// Formats `limits` as a table, followed by the assumptions that they depend on.
-fn limits_text(query: &ResolvedQuery, limits: &Limits) -> String {
-    let lock = query.run().setup();
-    let mut text = format!("Lease: {}\n", format_exact(limits.lease));
-    for row in limit_rows(limits, lock) {
-        text += &format!("  {:<42}{}\n", row.question, row.answer);
-        if let Some(witness) = row.witness
-            && let Some(witness_query) = witness_query(query, &witness)
-        {
-            text += &format!("    locksim run '{witness_query}'\n");
-        }
-    }
-
-    let kinds = [
-        (LimitKind::Pause, limits.pause),
-        (LimitKind::Outage, limits.worst_outage().limit),
-        (LimitKind::Failover, limits.failover),
-    ];
-    for (kind, limit) in kinds {
-        for condition in Assumption::of_limit(query.run(), kind, limit.duration) {
-            let line = describe_assumption(condition) + "\n";
-            if !text.contains(&line) {
-                text += &line;
-            }
-        }
-    }
-
-    let mut notes = vec![ASSUMPTIONS];
-    notes.extend(caveats(lock));
-    replace_nbsp(&format!("{text}\n{}", notes.join(" ")))
-}
-
-/// Formats `limits` as a JSON object, in which each limit has its witness and its assumptions.
-fn limits_json(query: &ResolvedQuery, limits: &Limits) -> String {
-    let witness_query = |witness| witness_query(query, &witness);
-    let value = |Limit { duration, witness }| match duration {
-        LimitValue::Finite(duration) => {
-            json!({ "us": duration, "witness": witness_query(witness) })
-        }
-        reason => {
-            json!({ "us": null, "why": reason, "witness": witness_query(witness) })
-        }
-    };
-    let limit = |kind, limit: Limit| {
-        let assumptions = Assumption::of_limit(query.run(), kind, limit.duration);
-        let mut json = value(limit);
-        json["conditions"] = assumptions
-            .into_iter()
-            .map(|assumption| replace_nbsp(&describe_assumption(assumption)))
-            .collect();
-        json
-    };
-
-    let OutageLimit { mode, limit: worst } = limits.worst_outage();
-    let modes = limits
-        .outages
-        .iter()
-        .map(|outage| (outage.mode.keyword(), limit(LimitKind::Outage, outage.limit)));
-    let mut outage = limit(LimitKind::Outage, worst);
-    outage["form"] = mode.keyword().into();
-    outage["forms"] = json!(modes.collect::<BTreeMap<_, _>>());
-
-    let loss = limits.loss;
-    let json = json!({
-        "query": query.print(),
-        "pause": limit(LimitKind::Pause, limits.pause),
-        "outage": outage,
-        "takeover": limit(LimitKind::Failover, limits.failover),
-        "loss": { "ruled_out": loss == DataLoss::RuledOut, "witness": loss.witness().and_then(witness_query) },
-    });
-    format!("{json:#}")
+    let limits = RealLimits::of(query);
+    replace_nbsp(&match format {
+        Format::Text => limits.to_text(),
+        Format::Json => limits.to_json(),
+    })
 }
 
 fn search(query: &ResolvedQuery, bounds: Bounds, budget: u64, format: Format) -> String {

@@ -62,7 +62,9 @@ final class Harness {
 
     /** Reports the versions, and then runs `action` once for each line on stdin. */
     static void forEachLine(String versions, Runnable action) throws IOException {
+        // if tuned: shutdown
         Runtime.getRuntime().addShutdownHook(new Thread(Harness::shutDown));
+        // endif
         var input = new BufferedReader(new InputStreamReader(System.in));
         report("ready " + versions);
         while ((due = input.readLine()) != null) {

@@ -67,6 +67,10 @@ func serve(warmUp func(context.Context) (string, error), all variants) {
 	if !ok {
 		log.Fatalf("unknown variant %q", env("LOCK_VARIANT"))
 	}
+	// if tuned: shutdown
+	// else
+	signal.Reset(syscall.SIGTERM)
+	// endif
 	fmt.Println("ready", untilWarm(warmUp))
 
 	lines := make(chan string)

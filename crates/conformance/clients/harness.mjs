@@ -81,11 +81,13 @@ export async function work(signal) {
 
 /** Reports the versions, and then calls `variant(due)` once for each line on stdin. */
 export async function serve(versions, variant) {
+  // if tuned: shutdown
   process.on("SIGTERM", () => {
     isShuttingDown = true;
     // A waiter may be blocked for a long time, so it gets only a moment to finish.
     if (!hasAcquired) setTimeout(process.exit, 300);
   });
+  // endif
   report(`ready ${versions}`);
   for await (const due of createInterface({ input: process.stdin })) {
     report("requests");

@@ -99,7 +99,9 @@ def serve(versions, variant):
         shutdown.set()
         sys.exit()
 
+    # if tuned: shutdown
     signal.signal(signal.SIGTERM, shut_down)
+    # endif
     report(f"ready {versions}")
     for line in sys.stdin:
         settings.due = line.strip()

@@ -94,7 +94,7 @@ pub const CLAIMS: &[Claim] = &[
     },
     Claim {
         statement: "With renewal, work may outlast the lease",
-        query: "library=redis-py&renew=on&work=8",
+        query: "library=redis-py&renew=on&abort=on&work=8",
         evidence: Stored("AB"),
     },
     Claim {
@@ -114,7 +114,7 @@ pub const CLAIMS: &[Claim] = &[
     },
     Claim {
         statement: "A partitioned client aborts at its local lease deadline",
-        query: "library=redis-py&renew=on&work=8&faults=partition:A-service:work~0.5",
+        query: "library=redis-py&renew=on&abort=on&work=8&faults=partition:A-service:work~0.5",
         evidence: Stored("B"),
     },
     Claim {
@@ -124,12 +124,12 @@ pub const CLAIMS: &[Claim] = &[
     },
     Claim {
         statement: "A holder whose work hangs keeps renewing its key",
-        query: "library=redis-py&renew=on&faults=hang:A:work:8",
+        query: "library=redis-py&renew=on&abort=on&faults=hang:A:work:8",
         evidence: Stored("AB"),
     },
     Claim {
         statement: "A client can pause between its check and its write",
-        query: "library=redis-py&renew=on&faults=pause:A:write:8",
+        query: "library=redis-py&renew=on&abort=on&faults=pause:A:write:8",
         evidence: Lost('B'),
     },
     Claim {
@@ -184,7 +184,7 @@ pub const CLAIMS: &[Claim] = &[
     },
     Claim {
         statement: "A job runs twice if B’s timer fires 2 s late",
-        query: "library=redis-py&workload=cron&work=0.5&starts=0,2",
+        query: "library=redis-py&workload=cron&max-wait=0&work=0.5&starts=0,2",
         evidence: BothWrite,
     },
     Claim {

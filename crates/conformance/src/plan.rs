@@ -222,7 +222,7 @@ pub fn outage_fix_cases(library: &LibrarySpec) -> Vec<[Case; 2]> {
         LibraryId::ClientGo => "library=client-go&lease=8&interval=1&deadline=5&outage=3",
         LibraryId::Redisson => "library=redisson&lease=9&work=1h&outage=3",
         LibraryId::NodeRedlock => {
-            "library=node-redlock&renew=on&lease=6&tries=200&work=1h&outage=2"
+            "library=node-redlock&renew=on&using=retried&lease=6&tries=200&work=1h&outage=2"
         }
         _ => return Vec::new(),
     };

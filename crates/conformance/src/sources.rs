@@ -4,8 +4,9 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::{fs, io};
 
+use locksim_model::FaultKind;
 use locksim_params::Keyword;
-use locksim_params::library::Language;
+use locksim_params::library::{Language, LibraryId, select_branches};
 use sha2::{Digest as _, Sha256};
 
 use crate::clients::Case;
@@ -62,6 +63,16 @@ impl ClientSources {
                 files.insert(name, fs::read_to_string(path)?.replace('\r', ""));
             }
         }
+
+        // The adapter handles SIGTERM, unless a run is to show a program that does not. client-go's
+        // election takes a context for that purpose, and `ReleaseOnCancel` decides about the release.
+        let has_shutdown = run.setup().faults.iter().any(|fault| fault.kind == FaultKind::Shutdown);
+        let handles_signal = run.setup().releases_at_shutdown
+            || params.library == Some(LibraryId::ClientGo)
+            || !has_shutdown;
+        files
+            .entry(adapter.into())
+            .and_modify(|text| *text = select_branches(text, |_| handles_signal));
 
         if let Some((name, text)) = rendered {
             files.insert(name, text.replace('\r', ""));

@@ -89,7 +89,7 @@ pub const SERVICES: [TestedService; 4] = [
         library: "library=curator",
         check: "storage=fencing",
         delayed_write: DELAY_AND_CRASH,
-        failover: "lease=10&work=6&abort=off&faults=failover:service:1",
+        failover: "lease=10&work=6&faults=failover:service:1",
         clock_jump: JUMP,
     },
     TestedService {

@@ -186,8 +186,10 @@ impl ExampleProcess {
     /// lock. Set `was_killed` if an injected fault killed the client, to allow termination by a
     /// signal.
     pub fn ensure_not_failed(&mut self, was_killed: bool) -> Result<()> {
+        // A JVM reports SIGTERM as a shell does.
+        let is_signaled = |status: ExitStatus| matches!(status.code(), None | Some(143));
         let is_expected =
-            |status: ExitStatus| status.success() || was_killed && status.code().is_none();
+            |status: ExitStatus| status.success() || was_killed && is_signaled(status);
         ensure!(
             self.child.try_wait()?.is_none_or(is_expected),
             "a client failed: {}",

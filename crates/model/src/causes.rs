@@ -231,6 +231,8 @@ pub enum EndingFault {
     Clock(FaultId),
     /// It keeps the connection silent until TCP keepalive times out.
     Keepalive(FaultId),
+    /// It keeps the holder's host unreachable until the host's health check fails.
+    NodeCheck(FaultId),
 }
 
 /// The way of a write from its client to storage.

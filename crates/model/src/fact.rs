@@ -37,6 +37,8 @@ pub enum Fact {
     LeaseRolledBack(Time),
     /// The lock that ends next belongs to a connection that this effect has kept silent for too long.
     KeepaliveTimedOut(Effect),
+    /// The lock that ends next belongs to a host that this effect has kept unreachable for too long.
+    NodeCheckFailed(Effect),
     /// A holder's library stops retrying its renewal or its watch, and assumes that the lock is lost.
     RenewalAbandoned(ClientId, AbandonReason),
     /// The service denies a holder's renewal, but its library retries instead of reporting the loss.

@@ -145,9 +145,10 @@ impl Observer for Recorder {
                 let abandoned = |attempt| AbandonedRenewal { client, attempt, reason };
                 self.causes.abandoned_renewals.extend(self.attempt_of(client).map(abandoned));
             }
-            Fact::ExpiryClaimed(_) | Fact::ReplicaOutdated | Fact::KeepaliveTimedOut(_) => {
-                self.announcement = Some(fact)
-            }
+            Fact::ExpiryClaimed(_)
+            | Fact::ReplicaOutdated
+            | Fact::KeepaliveTimedOut(_)
+            | Fact::NodeCheckFailed(_) => self.announcement = Some(fact),
         }
     }
 
@@ -500,6 +501,9 @@ impl Recorder {
         let fault = match announcement {
             Some(Fact::KeepaliveTimedOut(effect)) => {
                 self.fault_behind(effect).map(EndingFault::Keepalive)
+            }
+            Some(Fact::NodeCheckFailed(effect)) => {
+                self.fault_behind(effect).map(EndingFault::NodeCheck)
             }
             Some(Fact::ReplicaOutdated) => starting.map(EndingFault::OutdatedReplica),
             _ if is_timed => (period.filter(|period| event.at < period.until))

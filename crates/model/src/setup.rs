@@ -2,6 +2,7 @@
 
 mod builder;
 mod validation;
+mod waiting;
 
 use std::ops::{Index, RangeInclusive};
 
@@ -515,6 +516,7 @@ impl Setup {
         LockOptions {
             lease: self.granted_lease(),
             is_blocking: !workload.is_scheduled(),
+            job_waits: self.jobs_wait(),
             holds_until_canceled: workload.is_leader(),
             releases_on_cancel: self.releases_at_shutdown,
             renews: self.clients[id].renewal != RenewalPolicy::Never,

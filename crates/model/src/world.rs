@@ -249,7 +249,7 @@ impl World {
     /// Returns the run's time limit. If a TCP keepalive timeout would free the lock later than
     /// that, the limit is extended to include the timeout.
     fn horizon(&self) -> Time {
-        self.faults.horizon.max(self.service.holder_keepalive_deadline().unwrap_or_default())
+        self.faults.horizon.max(self.service.holder_silence_deadline().unwrap_or_default())
     }
 
     /// Lets the run continue for long enough to recover from a fault that ends at `end`.

@@ -69,6 +69,18 @@ keyword_enum! {
 }
 
 keyword_enum! {
+    /// How an application has node-redlock renew its lock.
+    UsingMode {
+        /// It calls `using()`, whose own retries count against the lease.
+        Plain = "plain",
+        /// It calls `using()` with `retryCount: 0`, and retries around that call.
+        Retried = "retried",
+        /// It calls `acquire()`, and then `extend()` in a loop of its own.
+        Off = "off",
+    }
+}
+
+keyword_enum! {
     /// How client A's behavior differs from that of the other clients.
     ClientABehavior {
         /// Client A behaves like the other clients.
@@ -156,6 +168,8 @@ keyword_enum! {
         LockDelay = "lock-delay",
         /// How long a holder retries its watch of the lock.
         WatchRetry = "watch-retry",
+        /// Whether a session ends when its host fails.
+        NodeCheck = "node-check",
         /// The number of servers.
         Nodes = "nodes",
         /// The delay between attempts.

@@ -26,6 +26,7 @@ mod comparison;
 mod comparison_target;
 mod connection;
 mod connection_params;
+mod deployment;
 mod durations;
 pub mod faults;
 mod keyword;
@@ -55,13 +56,14 @@ use std::borrow::Cow;
 pub use analysis_request::{AnalysisKind, AnalysisOptions, AnalysisRequest};
 pub use choices::{
     ClientABehavior, ClockAdjustment, PoolMode, RenewRetry, RenewalChoice, RestartMode, Scenario,
-    SequencerCheck, ServiceOption, ShutdownMode, TokenSource,
+    SequencerCheck, ServiceOption, ShutdownMode, TokenSource, UsingMode,
 };
 pub use comparison::EditSequence;
 pub use comparison_target::{
     ComparisonTarget, alternative_service, alternative_storage_check, swap_runs,
 };
 pub use connection_params::ConnectionParams;
+pub use deployment::{CacheScope, Deployment};
 pub use durations::{MINUTES_THRESHOLD, humanize_duration, parse_duration};
 pub use keyword::Keyword;
 use locksim_model::{Duration, StorageCheckKind};
@@ -76,7 +78,7 @@ pub use resolved_query::ResolvedQuery;
 pub use scenario::PauseMeaning;
 pub use schema::controls::{Controls, EXTRA_CONTROLS, names as control_names};
 pub use schema::value::{Value, ValueKind};
-pub use schema::{CONNECTION_KEYS, KEYS, Key};
+pub use schema::{CONNECTION_KEYS, DEPLOYMENT_KEYS, KEYS, Key};
 pub use start_times::StartTimes;
 pub use validation::{Conflict, supported_storage_checks};
 

@@ -12,10 +12,11 @@ use locksim_model::{
 
 use super::choices::{
     ClientABehavior, ClockAdjustment, PoolMode, RenewalChoice, RestartMode, Scenario,
-    SequencerCheck, ServiceOption, ShutdownMode, TokenSource,
+    SequencerCheck, ServiceOption, ShutdownMode, TokenSource, UsingMode,
 };
 use super::start_times::StartTimes;
 use crate::connection_params::ConnectionParams;
+use crate::deployment::Deployment;
 use crate::library_id::LibraryId;
 
 /// The unvalidated parameters of a run. A value that currently has no effect is kept, because a
@@ -65,14 +66,18 @@ pub struct Params {
     pub client_a: ClientABehavior,
     /// The time at which each client first requests the lock.
     pub starts: StartTimes,
-    /// ZooKeeper's `tickTime`.
-    pub tick: Duration,
+    /// ZooKeeper's `tickTime`. `None` means that of its sample configuration.
+    pub tick: Option<Duration>,
     /// The maximum session timeout that ZooKeeper grants. `None` means 20 ticks.
     pub max_session: Option<Duration>,
     /// How long a lock stays unavailable after its holder fails. `None` uses the service's default.
     pub lock_delay: Option<Duration>,
     /// How long a Consul holder retries its watch after an error.
     pub watch_retry: Duration,
+    /// Whether a Consul session ends when its node fails the `serfHealth` check.
+    pub node_check: bool,
+    /// The facts about the deployment, which affect the limits but not the run.
+    pub deployment: Deployment,
     /// The stated settings of the clients' connection.
     pub connection: ConnectionParams,
     /// The number of Redlock servers: 1, 3, 5 or 7.
@@ -81,11 +86,13 @@ pub struct Params {
     pub retry: Duration,
     /// The maximum number of attempts that a polling client makes. `None` means unlimited.
     pub tries: Option<u32>,
-    /// How long a Redis client waits for the lock. With `None`, a scheduled job makes a single
-    /// attempt, and other clients have no time limit.
+    /// How long a Redis client waits for the lock. `None` means no time limit, but a scheduled job then
+    /// waits only if its library does, or if it has several `tries`.
     pub max_wait: Option<Duration>,
     /// How much of the lease is left when node-redlock renews it.
     pub renew_threshold: Duration,
+    /// How node-redlock's lock is renewed.
+    pub using: UsingMode,
     /// Whether client-go's leader election runs in a controller-runtime manager.
     pub manager: bool,
     /// Whether Redis grants the lock only once per scheduled run of a job.
@@ -161,16 +168,19 @@ impl Default for Params {
             faults: FaultList::default(),
             client_a: ClientABehavior::Normal,
             starts: StartTimes::default(),
-            tick: ZooKeeper::DEFAULT_TICK,
+            tick: None,
             max_session: None,
             lock_delay: None,
             watch_retry: Duration::ZERO,
+            node_check: true,
+            deployment: Deployment::DEFAULT,
             connection: ConnectionParams::AUTO,
             nodes: Redlock::DEFAULT_NODES,
             retry: PollingPolicy::DEFAULT.retry_delay,
             tries: None,
             max_wait: None,
             renew_threshold: Duration::from_millis(500),
+            using: UsingMode::Plain,
             manager: false,
             once: false,
             token: TokenSource::None,
@@ -214,7 +224,7 @@ impl Params {
             ServiceKind::Etcd => Service::Etcd(Etcd { lease, recheck: self.recheck }),
             ServiceKind::ZooKeeper => Service::ZooKeeper(ZooKeeper {
                 lease,
-                tick: self.tick,
+                tick: self.tick_time(),
                 max_session: self.max_session,
             }),
             ServiceKind::Redis => Service::Redis(Redis {
@@ -245,7 +255,12 @@ impl Params {
                 replication_lag: if is_transaction { Duration::ZERO } else { self.replica_lag() },
                 uses_db_time: self.db_time,
             }),
-            ServiceKind::Consul => Service::Consul(Consul { lease, lock_delay }),
+            ServiceKind::Consul => Service::Consul(Consul {
+                lease,
+                // The Go client omits a zero, so the server uses its default (`api/session.go`).
+                lock_delay: lock_delay.filter(|delay| !delay.is_zero()),
+                checks_node: self.node_check,
+            }),
         }
     }
 
@@ -263,9 +278,14 @@ impl Params {
             ServiceKind::Kubernetes => &[Release, WorstBackoff],
             ServiceKind::Postgres => &[Pool, Keepalive],
             ServiceKind::ShedLock => &[DbTime, Retry, Tries, WorstBackoff, Release, Lag],
-            ServiceKind::Consul => &[LockDelay, WatchRetry],
+            ServiceKind::Consul => &[LockDelay, WatchRetry, NodeCheck],
         };
         options.contains(&option) || (option == WorstBackoff && self.recovers_at_random())
+    }
+
+    /// Returns ZooKeeper's `tickTime`.
+    pub fn tick_time(&self) -> Duration {
+        self.tick.unwrap_or(ZooKeeper::DEFAULT_TICK)
     }
 
     /// Returns the profile of the lock service.

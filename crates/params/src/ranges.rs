@@ -66,6 +66,10 @@ pub const HOLD: RangeInclusive<Duration> = millis(0, MAX_MILLIS);
 pub const RENEWAL: RangeInclusive<Duration> = millis(100, MAX_MILLIS);
 /// The allowed range of the keepalive timeout, after which a server drops an unresponsive host.
 pub const KEEPALIVE: RangeInclusive<Duration> = millis(1_000, MAX_MILLIS);
+/// The allowed range of a timeout in a server's configuration, for which zero has a meaning.
+pub const SERVER_TIMEOUT: RangeInclusive<Duration> = millis(0, MAX_MILLIS);
+/// The allowed numbers of scheduled jobs in an application, and of threads that run them.
+pub const JOBS: RangeInclusive<u32> = 1..=10_000;
 
 /// Returns whether a fault's start time and its duration (or the size of its clock jump) are in
 /// range.

@@ -6,7 +6,7 @@
 
 mod table;
 
-use locksim_model::protocol::{ClientRules, Protocol};
+use locksim_model::protocol::{ClientRules, KeyClientRules, Protocol};
 use locksim_model::{
     AbortPolicy, Backoff, ClientId, ClientSetup, Clients, Duration, FaultList, JobTrigger,
     ReleasePolicy, RenewalPolicy, Setup, StorageCheck, StorageCheckKind, Time, Workload,
@@ -44,11 +44,24 @@ impl Scenario {
     }
 }
 
+/// Returns `setup` with leaders that nothing but a timer of their own tells of a lost lock.
+fn without_loss_reports(setup: Setup) -> Setup {
+    let rules = KeyClientRules { reports_expiry: false, ..*setup.client_rules.keys() };
+    let setup = Setup { client_rules: ClientRules::Keys(rules), ..setup };
+    setup.map_clients(|_, client| match client.abort {
+        AbortPolicy::OnLockLost => ClientSetup { abort: AbortPolicy::Never, ..client },
+        AbortPolicy::Never | AbortPolicy::OnLocalExpiry => client,
+    })
+}
+
 impl Params {
     /// Returns whether a client releases its lock when it is shut down.
     fn releases_at_shutdown(&self) -> bool {
         match self.shutdown {
-            ShutdownMode::Auto => self.profile().library_releases_at_shutdown,
+            ShutdownMode::Auto => match self.library() {
+                Some(library) => library.releases_at_shutdown,
+                None => self.profile().library_releases_at_shutdown,
+            },
             ShutdownMode::Release => true,
             ShutdownMode::Keep => false,
         }
@@ -144,6 +157,9 @@ impl Params {
             min_duration: Duration::ZERO,
         };
         self.configure_library(&mut setup);
+        if self.workload.is_leader() && self.needs_own_lease_timer() {
+            setup = without_loss_reports(setup);
+        }
 
         // The restart delay and the faults depend on the lease, which the library may have set.
         setup.restart_delay = self.restart_delay(&setup);

@@ -7,9 +7,10 @@ pub(super) mod value;
 use std::ops::RangeInclusive;
 
 use conversions::{
-    HALF_DEADLINE, NO_EXPIRY, NO_TIMEOUT, UNLIMITED, duration_or_auto, from_keyword_value,
-    request_timeout_value, retries_value, server_count_value, timeout_value, to_keyword_value,
-    to_request_timeout, to_retries, to_timeout, u8_to_value, value_to_u8,
+    HALF_DEADLINE, NO_EXPIRY, NO_TIMEOUT, UNLIMITED, duration_or_auto, fact_value,
+    from_keyword_value, request_timeout_value, retries_value, server_count_value, timeout_value,
+    to_fact, to_keyword_value, to_request_timeout, to_retries, to_timeout, u8_to_value,
+    value_to_u8,
 };
 use locksim_model::fault::Ppm;
 use locksim_model::protocol::{ReleaseMode, RenewMode};
@@ -21,11 +22,12 @@ use value::{AUTO, Value, ValueKind};
 
 use super::choices::{
     ClientABehavior, ClockAdjustment, PoolMode, RenewRetry, RenewalChoice, RestartMode, Scenario,
-    SequencerCheck, ServiceOption, ShutdownMode, TokenSource,
+    SequencerCheck, ServiceOption, ShutdownMode, TokenSource, UsingMode,
 };
 use super::params::Params;
 use super::{Query, ThemeChoice, ranges};
 use crate::Keyword;
+use crate::deployment::CacheScope;
 use crate::library_id::{self, LibraryId};
 
 /// A legacy alias for `storage`, where `on` means `fencing` and `off` means `any`.
@@ -76,12 +78,13 @@ impl Key {
 
     /// Returns whether the page has a control for this URL parameter.
     ///
-    /// Four settings have none: `starts` can only be set in a URL, `client-a` is set in a URL or by
-    /// editing the faults, `pause-at` is set on the failure map, and `workload` is selected together
-    /// with the scenario.
+    /// The [`DEPLOYMENT_KEYS`] have none, because no run shows them. `starts` can only be set in a URL,
+    /// and `node-check` and `using` in the checker too. `client-a` is set in a URL or by editing the
+    /// faults, `pause-at` is set on the failure map, and `workload` is selected together with the scenario.
     pub fn has_control(&self) -> bool {
         self.affects_run()
-            && ![CLIENT_A.name, PAUSE_AT.name, STARTS.name, WORKLOAD.name].contains(&self.name)
+            && !DEPLOYMENT_KEYS.contains(&self)
+            && ![&CLIENT_A, &NODE_CHECK, &PAUSE_AT, &STARTS, &USING, &WORKLOAD].contains(&self)
     }
 }
 
@@ -194,7 +197,7 @@ keys! {
         |params| releases_after_write(params) && params.profile().expires(), params.renew, to_keyword_value(RenewalChoice::keyword), from_keyword_value(RenewalChoice::from_keyword);
     CHECK "check" as "Clients check their lease before writing": ValueKind::Switch, "Whether clients check their lease immediately before they write.",
         always_relevant, params.check, Value::Switch, Value::switch;
-    ABORT "abort" as "Clients abort when they learn their lease has expired": ValueKind::Switch, "Whether clients abort their work as soon as they learn that their lease has expired.",
+    ABORT "abort" as "Clients abort when they learn their lease has expired": ValueKind::Switch, "Whether clients abort their work as soon as they learn that their lease has expired. With redis-py, redsync, Redisson, ShedLock and Laravel, nothing else stops a holder, so this stands for a timer in your own code. With Curator’s mutex, it stands for a listener that stops the work on SUSPENDED.",
         always_relevant, params.abort_on_lease_loss, Value::Switch, Value::switch;
     RETRY_WORK "retry-work" as "Clients retry if they could not write": ValueKind::Switch, "Whether clients retry (at most twice) if they finish without a confirmed write. A leader that has stepped down campaigns again, any number of times.",
         |params| !is_scheduled(params), params.retry_work, Value::Switch, Value::switch;
@@ -213,12 +216,14 @@ keys! {
         "How long a holder keeps trying to renew before it aborts its work, in seconds from the start of the first failed renewal. `auto` follows the service’s standard client library.",
         Params::has_renewals, params.deadline, duration_or_auto, |value: Value| Some(value.duration());
     RENEW_THRESHOLD "renew-threshold" as "Renew when the lease has this much left": ValueKind::Seconds(ranges::RENEWAL), "node-redlock’s `automaticExtensionThreshold`, in seconds. It has no effect if `interval` is set.",
-        |params| params.library == Some(LibraryId::NodeRedlock) && params.has_renewals() && params.interval.is_none(), params.renew_threshold, Value::Duration, Value::duration;
+        |params| params.library == Some(LibraryId::NodeRedlock) && params.has_renewals() && params.interval.is_none() && params.using != UsingMode::Off, params.renew_threshold, Value::Duration, Value::duration;
+    USING "using" as "The lock is renewed by": ValueKind::Choice(UsingMode::KEYWORDS), "How node-redlock’s lock is renewed. With `plain`, by `using()`, whose own retries count against the lease. With `retried`, your code sets `retryCount: 0` and retries around `using()`. With `off`, your code calls `acquire()`, and then `extend()` in a loop.",
+        |params| params.library == Some(LibraryId::NodeRedlock) && params.has_renewals(), params.using, to_keyword_value(UsingMode::keyword), from_keyword_value(UsingMode::from_keyword);
     MANAGER "manager" as "The election runs in a controller-runtime manager": ValueKind::Switch, "Whether client-go’s leader election runs in a controller-runtime manager. A manager gives its requests a timeout of half the renewal deadline.",
         |params| params.library == Some(LibraryId::ClientGo), params.manager, Value::Switch, Value::switch;
     UNLOCK "unlock" as "Clients release the lock": ValueKind::Choice(ReleaseTiming::KEYWORDS), "Whether a client releases the lock after its write is confirmed, or as soon as it has sent the write. The latter is what happens inside a transaction.",
         |params| releases_after_write(params) && params.storage != StorageCheckKind::Transaction, params.unlock, to_keyword_value(ReleaseTiming::keyword), from_keyword_value(ReleaseTiming::from_keyword);
-    SHUTDOWN "shutdown" as "On shutdown": ValueKind::Choice(ShutdownMode::KEYWORDS), "Whether a client releases its lock when it is shut down. `auto` follows the service’s standard client library.",
+    SHUTDOWN "shutdown" as "On shutdown": ValueKind::Choice(ShutdownMode::KEYWORDS), "Whether a client releases its lock when it is shut down. With `auto`, Laravel and Patroni do, and so does a client without `library`, except on Kubernetes and Consul.",
         |params| params.scenario_uses(&SHUTDOWN) || params.profile().is_timed_by_waiters(), params.shutdown, to_keyword_value(ShutdownMode::keyword), from_keyword_value(ShutdownMode::from_keyword);
     CLIENTS "clients" as "Clients": ValueKind::Integer(CLIENT_COUNTS), "The number of clients that contend for the lock.",
         always_relevant, params.clients, u8_to_value, value_to_u8;
@@ -235,14 +240,16 @@ keys! {
         |params| params.scenario_uses(&CLIENT_A), params.client_a, to_keyword_value(ClientABehavior::keyword), from_keyword_value(ClientABehavior::from_keyword);
     STARTS "starts" as "Clients request the lock": ValueKind::Starts, "When each client first requests the lock, in seconds. In the `late` scenario, B starts `pause` after A instead.",
         always_relevant, params.starts, Value::Starts, Value::starts;
-    TICK "tick" as "ZooKeeper’s tick": ValueKind::Seconds(ranges::TICK), "ZooKeeper’s `tickTime`, in seconds.",
-        |params| params.has_option(ServiceOption::Tick), params.tick, Value::Duration, Value::duration;
+    TICK "tick" as "ZooKeeper’s tick": ValueKind::SecondsOr(ranges::TICK, &[AUTO]), "ZooKeeper’s `tickTime`, in seconds. `auto` is 2, as in the sample configuration. A server without the setting uses 3.",
+        |params| params.has_option(ServiceOption::Tick), params.tick, duration_or_auto, |value: Value| Some(value.duration());
     MAX_SESSION "max-session" as "Maximum session timeout": ValueKind::SecondsOr(ranges::LEASE, &[AUTO]), "The maximum session timeout that ZooKeeper grants (`maxSessionTimeout`), in seconds. `auto` is 20 ticks.",
         |params| params.has_option(ServiceOption::MaxSession), params.max_session, duration_or_auto, |value: Value| Some(value.duration());
-    LOCK_DELAY "lock-delay" as "Lock-delay": ValueKind::SecondsOr(ranges::LOCK_DELAY, &[AUTO]), "How long a lock stays unavailable after its holder fails, in seconds. `auto` is 0 for Chubby and 15 for Consul.",
+    LOCK_DELAY "lock-delay" as "Lock-delay": ValueKind::SecondsOr(ranges::LOCK_DELAY, &[AUTO]), "How long a lock stays unavailable after its holder fails, in seconds. `auto` is 0 for Chubby and 15 for Consul. Consul’s Go client does not send a 0, so that is 15 too, and the shortest is 0.001.",
         |params| params.has_option(ServiceOption::LockDelay), params.lock_delay, duration_or_auto, |value: Value| Some(value.duration());
     WATCH_RETRY "watch-retry" as "A failed watch is retried for": ValueKind::Seconds(ranges::WATCH_RETRY), "How long a Consul holder retries its watch after an error, before it reports the lock as lost, in seconds. That is `MonitorRetries` times `MonitorRetryTime` in Go, and 3 for `consul lock`. A holder also gives up when its renewals have failed for a whole TTL, and one that does not renew retries nothing.",
         |params| params.retries_watch(), params.watch_retry, Value::Duration, Value::duration;
+    NODE_CHECK "node-check" as "A session ends when its host fails": ValueKind::Switch, "Whether a Consul session depends on the `serfHealth` check of its node, and so ends about 5 s after its host is partitioned or pauses.",
+        |params| params.has_option(ServiceOption::NodeCheck), params.node_check, Value::Switch, Value::switch;
     REQUEST_TIMEOUT "request-timeout" as "Request timeout": ValueKind::SecondsOr(ranges::REQUEST_TIMEOUT, &[AUTO, NO_TIMEOUT, HALF_DEADLINE]), "How long a request may go unanswered, in seconds. `half` is half of the renewal deadline, but at least 1. For this and the next four parameters, `auto` is the library’s default. Without `library`, stating one of them replaces the ideal connection by that of the service’s usual client.",
         |params| params.connection_defaults().request_timeout.is_some(), params.connection.request_timeout, request_timeout_value, |value| Some(to_request_timeout(value));
     SILENCE_TIMEOUT "silence-timeout" as "Silence timeout": ValueKind::SecondsOr(ranges::SILENCE_TIMEOUT, &[AUTO, NO_TIMEOUT]), "How long a connection that has gone silent stays in use, in seconds. With 0, client-go replaces a connection as soon as a request on it times out, as it does with HTTP/1.1.",
@@ -268,10 +275,10 @@ keys! {
     RETRY "retry" as "Retry delay": ValueKind::Millis(ranges::RETRY),
         "How long Redis, Redlock and ShedLock clients wait between attempts, in milliseconds. Random jitter of up to 25% is added, unless the library has its own rule.",
         |params| params.has_option(ServiceOption::Retry), params.retry, Value::Duration, Value::duration;
-    TRIES "tries" as "Maximum attempts": ValueKind::IntegerOr(ranges::TRIES, &[UNLIMITED]), "The number of attempts after which a Redis, Redlock or ShedLock client gives up. It does not apply to a scheduled job.",
-        |params| params.has_option(ServiceOption::Tries) && !is_scheduled(params), params.tries,
+    TRIES "tries" as "Maximum attempts": ValueKind::IntegerOr(ranges::TRIES, &[UNLIMITED]), "The number of attempts after which a Redis, Redlock or ShedLock client gives up. It does not apply with `once`.",
+        |params| params.has_option(ServiceOption::Tries) && !(params.once && (ONCE.is_relevant)(params)), params.tries,
         |tries: Option<u32>| tries.map_or(Value::Keyword(UNLIMITED), Value::Number), |value: Value| Some(value.number());
-    MAX_WAIT "max-wait" as "Maximum wait": ValueKind::SecondsOr(ranges::MAX_WAIT, &[AUTO]), "How long a Redis client waits for the lock before it gives up, in seconds. With `auto`, a scheduled job makes a single attempt, and other clients have no time limit.",
+    MAX_WAIT "max-wait" as "Maximum wait": ValueKind::SecondsOr(ranges::MAX_WAIT, &[AUTO]), "How long a Redis client waits for the lock before it gives up, in seconds. With `auto`, there is no time limit. A scheduled job then waits only with redis-py or Redisson, or if it has several `tries`.",
         |params| params.has_option(ServiceOption::MaxWait), params.max_wait, duration_or_auto, |value: Value| Some(value.duration());
     ONCE "once" as "Redis grants the lock only once per period": ValueKind::Switch, "Whether a scheduled job on Redis or Redlock also sets a Redis key for each scheduled run, and never deletes that key. Laravel’s `onOneServer()` keeps such a key for an hour.",
         |params| params.has_option(ServiceOption::Once) && is_scheduled(params), params.once, Value::Switch, Value::switch;
@@ -300,6 +307,22 @@ keys! {
     RESTART "restart" as "A server that lost its data rejoins": ValueKind::Choice(RestartMode::KEYWORDS), "Whether a server that has lost its lock keys rejoins immediately, or only after every lease has expired.",
         |params| params.has_option(ServiceOption::Restart) && params.scenario_uses(&RESTART),
         params.restart, to_keyword_value(RestartMode::keyword), from_keyword_value(RestartMode::from_keyword);
+    STANDBY "standby" as "A standby can take over": ValueKind::Choice(&[AUTO, "on", "off"]), "Whether a second replica runs beside a Kubernetes leader, or Patroni may promote one. This and the next six parameters affect limits and checks, but no run.",
+        |params| params.library == Some(LibraryId::Patroni) || params.service == ServiceKind::Kubernetes && params.workload.is_leader(), params.deployment.has_standby, fact_value, |value| Some(to_fact(value));
+    START_TIMEOUT "start-timeout" as "Time to restart the primary": ValueKind::Seconds(ranges::SERVER_TIMEOUT), "Patroni’s `primary_start_timeout`, in seconds: how long it tries to restart a PostgreSQL that has crashed before it fails over.",
+        |params| params.library == Some(LibraryId::Patroni), params.deployment.start_timeout, Value::Duration, Value::duration;
+    CACHE "cache" as "Cache store": ValueKind::Choice(&[AUTO, "shared", "local", "process"]), "Whether all servers share the cache in which Laravel keeps its locks. The store `file` is `local`, and so is `database` with SQLite, which a new project has. `array` lasts only for one `process`.",
+        |params| params.library == Some(LibraryId::Laravel), params.deployment.cache,
+        |cache: Option<CacheScope>| Value::Keyword(cache.map_or(AUTO, CacheScope::keyword)), |value: Value| value.keyword().map(CacheScope::from_keyword);
+    SCHEDULER_THREADS "scheduler-threads" as "Scheduler threads": ValueKind::Integer(ranges::JOBS), "The number of threads with which Spring runs ShedLock’s jobs (`spring.task.scheduling.pool.size`).",
+        has_spring_cron, params.deployment.scheduler_threads, Value::Number, Value::number;
+    SCHEDULED_JOBS "scheduled-jobs" as "Scheduled methods": ValueKind::IntegerOr(ranges::JOBS, &[AUTO]), "The number of `@Scheduled` methods that share those threads.",
+        has_spring_cron, params.deployment.scheduled_jobs,
+        |jobs: Option<u32>| jobs.map_or(Value::Keyword(AUTO), Value::Number), |value: Value| Some(value.number());
+    QUERY_CHECK "query-check" as "A query checks its connection every": ValueKind::Seconds(ranges::SERVER_TIMEOUT), "PostgreSQL’s `client_connection_check_interval`, in seconds. With 0, the query of a client that has died keeps its lock to the end.",
+        |params| params.service == ServiceKind::Postgres, params.deployment.query_check, Value::Duration, Value::duration;
+    USER_TIMEOUT "user-timeout" as "An unacknowledged reply times out after": ValueKind::Seconds(ranges::SERVER_TIMEOUT), "PostgreSQL’s `tcp_user_timeout`, in seconds. With 0, Linux resends a reply to a dead host for about 940 s, and sends no keepalive probe meanwhile.",
+        |params| params.service == ServiceKind::Postgres, params.deployment.user_timeout, Value::Duration, Value::duration;
     TIME "t": ValueKind::Seconds(Duration::ZERO..=MAX_CURSOR_TIME), "The point in the run that is shown, in seconds.",
         always_relevant, view.time, Value::Duration, Value::duration;
     EMBED "embed": ValueKind::Switch, "A legacy parameter that opens `v1/`, which shows only the figure.",
@@ -333,6 +356,24 @@ keys! {
 /// The URL parameters of a connection.
 pub static CONNECTION_KEYS: [&Key; 5] =
     [&REQUEST_TIMEOUT, &SILENCE_TIMEOUT, &RECONNECT, &REQUEST_RETRIES, &RENEW_RETRY];
+
+/// The URL parameters of a [`Deployment`](crate::Deployment).
+pub static DEPLOYMENT_KEYS: [&Key; 7] = [
+    &STANDBY,
+    &START_TIMEOUT,
+    &CACHE,
+    &SCHEDULER_THREADS,
+    &SCHEDULED_JOBS,
+    &QUERY_CHECK,
+    &USER_TIMEOUT,
+];
+
+/// Returns whether Spring's scheduler runs the job, on a schedule that all instances share.
+fn has_spring_cron(params: &Params) -> bool {
+    params.library == Some(LibraryId::ShedLock)
+        && is_scheduled(params)
+        && params.schedule == JobTrigger::Cron
+}
 
 fn is_scheduled(params: &Params) -> bool {
     params.workload == WorkloadKind::Cron

@@ -148,7 +148,8 @@ impl Params {
                 if ranges::is_fault_in_range(&fault) { Some(fault) } else { None }
             }),
             starts: self.starts.clamped(),
-            tick: clamp_to(self.tick, ranges::TICK),
+            tick: self.tick.map(|tick| clamp_to(tick, ranges::TICK)),
+            deployment: self.deployment.clamped(),
             watch_retry: clamp_to(self.watch_retry, ranges::WATCH_RETRY),
             connection: self.connection.clamped(),
             lock_delay: self.lock_delay.map(|delay| clamp_to(delay, ranges::LOCK_DELAY)),

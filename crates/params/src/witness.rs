@@ -20,7 +20,10 @@ impl Resolved {
     /// other URL parameters would change the run. Returns `None` if one of the witness's values is
     /// out of range, so that no URL can express it.
     pub fn reproduce(&self, witness: &Setup) -> Option<Resolved> {
-        let base = with_values_of(*self.to_custom().params(), witness);
+        let mut base = with_values_of(*self.to_custom().params(), witness);
+        if witness.releases_at_shutdown && !self.setup().releases_at_shutdown {
+            base.shutdown = crate::ShutdownMode::Release;
+        }
         let renewal = match witness.clients[ClientId::B].renewal {
             RenewalPolicy::Never => RenewalChoice::Off,
             RenewalPolicy::UntilWrite => RenewalChoice::DuringWork,

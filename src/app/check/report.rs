@@ -9,9 +9,10 @@ use locksim_check::query::{CheckQuery, KeySet};
 use locksim_check::text::form::CheckForm;
 use locksim_check::text::{
     AdviceText, Cell, CiStep, CodeSnippet, ConfirmationText, ConstantUsage, FindingText, FixText,
-    LinkedText, OmissionList, Report, Row, Unchecked, status_label,
+    LinkedText, Report, Row, Unchecked, status_label,
 };
 use locksim_params::Keyword;
+use locksim_params::library::CaveatOwner;
 use locksim_params::library::SymptomId;
 
 use super::fields::OfferButton;
@@ -145,7 +146,7 @@ pub fn Details(check: CheckState, response: Arc<Response<ReportRequest>>) -> imp
         <details>
             <summary>"Assumptions"</summary>
             <ul>{assumptions.into_iter().map(|text| view! { <li>{text}</li> }).collect_view()}</ul>
-            <p><a href=OmissionList::of(&query.lock).url()>"What else the model leaves out"</a></p>
+            <p><a href=CaveatOwner::of(&query.lock).url()>"What else the model leaves out"</a></p>
             <p><a href="conformance.html">"How the model compares with real runs"</a></p>
         </details>
     }

@@ -1,11 +1,11 @@
 //! Tests of the conformance page and its summary, which report the results of runs on real servers.
 
 use lock_simulator::site::{conformance_page, conformance_summary, format_range, format_seconds};
-use locksim_check::text::OmissionList;
 use locksim_conformance::campaign::{Campaign, Verdict};
 use locksim_conformance::clients::Case;
 use locksim_model::ServiceKind;
 use locksim_params::Query;
+use locksim_params::library::CaveatOwner;
 use locksim_params::library::LibrarySpec;
 
 use super::links;
@@ -148,8 +148,8 @@ fn rounds_seconds_to_two_decimal_places() {
 #[test]
 fn every_library_and_service_has_a_list_of_omissions_with_sources() {
     let page = conformance_page(&[], &[]);
-    let libraries = LibrarySpec::all().map(|library| OmissionList::Library(library.id));
-    let services = ServiceKind::ALL.iter().copied().map(OmissionList::of_service);
+    let libraries = LibrarySpec::all().map(|library| CaveatOwner::Library(library.id));
+    let services = ServiceKind::ALL.iter().copied().map(CaveatOwner::of_service);
     for list in libraries.chain(services) {
         let heading = format!("<h3 id=\"{}\">", list.anchor());
         let (_, rest) = page.split_once(&heading).expect(&heading);

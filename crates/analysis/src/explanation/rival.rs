@@ -388,6 +388,7 @@ pub(super) fn gives_up(run: &Run, attempt: &ClientAttempt) -> Option<Step> {
             let blocker = blockers.rfind(|blocker| *blocker != Blocker::MessageInFlight);
             Rival::StopsPolling(blocker, span.duration())
         }
+        AbortReason::RequestFailed => Rival::StopsAtError,
         _ => Rival::LosesSession { is_assumed: !was_removed },
     };
     Some(Step { event, kind: StepKind::Rival(client, rival) })

@@ -116,6 +116,8 @@ pub enum LockEnd {
     ConnectionClosed,
     /// TCP keepalive timed out on the connection that held the lock.
     KeepaliveTimeout,
+    /// The holder's host failed the health check on which its session depends.
+    NodeFailed,
     /// A pool handed the connection that held the lock to another client.
     ConnectionReused,
     /// This client released the lock without checking its owner.
@@ -323,6 +325,8 @@ pub enum Rival {
     },
     /// It has no attempts or time left to acquire the lock, after waiting this long.
     StopsPolling(Option<Blocker>, Duration),
+    /// It stops waiting because one of its requests has failed.
+    StopsAtError,
     /// It stops waiting because its session has ended.
     LosesSession {
         /// Whether its library only assumes that, so its entry stays in the queue.

@@ -289,6 +289,7 @@ impl LockEnd {
                 topics
             }
             LockEnd::KeepaliveTimeout => vec![delay(DowntimeCause::Keepalive)],
+            LockEnd::NodeFailed => settings(&[&schema::NODE_CHECK]),
             LockEnd::NotReplicated => vec![Topic::Assumption(Assumption::LaggingReplica)],
             LockEnd::ConnectionReused => settings(&[&POOL]),
             LockEnd::DeletedBy(_) => settings(&[&RELEASE]),

@@ -45,6 +45,7 @@ impl Run {
         let was_taken = match self.tenure_end_reason(first)? {
             LockEndReason::Revoked
             | LockEndReason::Disconnected
+            | LockEndReason::NodeFailed
             | LockEndReason::Deleted { .. } => true,
             LockEndReason::StateLost => {
                 !self.setup().profile().has_lease()

@@ -68,6 +68,7 @@ fn describes(run: &Run, step: &Step) -> bool {
             )
             | (Rival::Skips { .. }, E::JobSkipped { .. })
             | (Rival::StopsPolling(..), E::Aborted { reason: AbortReason::AttemptsExhausted })
+            | (Rival::StopsAtError, E::Aborted { reason: AbortReason::RequestFailed })
             | (Rival::LosesSession { .. }, E::Aborted { reason: AbortReason::SessionEnded })
             | (Rival::Skips { blocker: Some(SkipCause::Denied(_)), .. }, E::LockRequested)
             | (Rival::WaitsForever, E::LockRequested) => is_by(client),
@@ -138,6 +139,7 @@ fn ends_by(end: LockEnd, reason: LockEndReason) -> bool {
         KeyLost(_) | NotReplicated | NotPersisted | ConnectionReset => reason == R::StateLost,
         Revoked(_) => reason == R::Revoked,
         ConnectionClosed | KeepaliveTimeout => reason == R::Disconnected,
+        NodeFailed => reason == R::NodeFailed,
         ConnectionReused => reason == R::ConnectionReused,
         DeletedBy(by) => reason == R::Deleted { by },
         Released(_) | ReleasedLate(_) | ReleasedEarly | ReleasedAtShutdown | HoldOverByClock(_) => {

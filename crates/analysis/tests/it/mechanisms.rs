@@ -69,6 +69,7 @@ const WRITTEN: &[&str] = &[
     "library=shedlock&lease=30&work=29.5&starts=0,30.2&scenario=custom&faults=partition:A-service:0.001:0.8",
     "library=redis-py&lease=5&scenario=custom&faults=stop:A:0.001",
     "library=redisson&scenario=revoke",
+    "library=curator&scenario=custom&lease=7&work=10.39&clients=3&latency=5&faults=outage:service:5.167:12.91&starts=2.77,0.3,2.41",
     "library=redis-py&scenario=outage&request-timeout=0.5&request-retries=0",
     "library=redisson&work=60&scenario=custom&faults=drop:service:9:3",
     "library=client-go&scenario=custom&faults=drop:service:3:2",
@@ -223,7 +224,7 @@ fn no_lag() -> Counterfactual {
 }
 
 fn no_lock_delay() -> Counterfactual {
-    with(|params| params.lock_delay = Some(Duration::ZERO), shortens_wait)
+    with(|params| params.lock_delay = Some(millis(1)), shortens_wait)
         .only(|run| !run.workload().is_scheduled())
 }
 
@@ -244,7 +245,7 @@ fn can_shorten_lease(run: &Run) -> bool {
 }
 
 fn shorter_lease(params: &mut Params) {
-    (params.lease, params.tick) = (seconds(3), seconds(1));
+    (params.lease, params.tick) = (seconds(3), Some(seconds(1)));
 }
 
 /// A kind of step, by its pattern, and its counterfactuals.
@@ -424,7 +425,7 @@ claims! {
     kept!(P::NotRevoked { reason: Leeway::LateCheck, covers_write: true, .. }) => [
         // The shortest tick is 0.1 s, so the write must be later than that.
         with(
-            |params| (params.tick, params.max_session) = (millis(100), Some(seconds(60))),
+            |params| (params.tick, params.max_session) = (Some(millis(100)), Some(seconds(60))),
             has_late_write,
         )
             .only(|run| {
@@ -524,11 +525,13 @@ claims! {
     ],
     S::Rival(_, Rival::LosesSession { .. }) => [
         with(
-            |params| (params.lease, params.tick) = (seconds(200), seconds(10)),
+            |params| (params.lease, params.tick) = (seconds(200), Some(seconds(10))),
             |trial| trial.changed.trace.outcome.dropped.is_empty(),
         ),
     ],
     S::Rival(_, Rival::UnusedGrant { .. }) => [with(no_faults, shortens_wait)],
+    S::LockEnd(_, NodeFailed) => [with(|params| params.node_check = false, keeps_lock_longer)],
+    S::Rival(_, Rival::StopsAtError) => [with(no_faults, shortens_wait)],
     S::Rival(_, Rival::WaitsForever) => [
         with(no_faults, shortens_wait)
             .only(|run| !run.setup().profile().is_pooled()),

@@ -3,13 +3,17 @@
 
 use locksim_model::protocol::{ReleaseMode, RenewMode};
 use locksim_model::{Duration, JobTrigger, ReleaseTiming, StorageCheckKind};
+use locksim_params::library::Renewer;
 use locksim_params::library::syntax::Unmodeled;
-use locksim_params::{Key, Params, PoolMode, RenewalChoice, ShutdownMode, Value, schema};
+use locksim_params::{
+    CacheScope, Key, Keyword as _, Params, PoolMode, RenewalChoice, ShutdownMode, UsingMode, Value,
+    schema,
+};
 use locksim_view::Resource;
 
-use super::requirement::RequiredValues;
+use super::requirement::{Measurement, RequiredValues};
 use super::tuning::{lease_limits_hold, lease_to_hold_ratio};
-use super::waiting::with_skew_protection;
+use super::waiting::{premature_timeout, with_skew_protection};
 use crate::finding_id::FindingId;
 use crate::query::{CheckQuery, Setting, default_lock, is_configurable};
 
@@ -33,6 +37,16 @@ impl Advice {
         Some(Advice { key, query: query.with_value(key, target.get(key)) })
     }
 
+    /// Returns the advice to give the setting `key` this value, which takes more than an option.
+    fn setting(query: &CheckQuery, key: &'static Key, value: Value) -> Advice {
+        Advice { key, query: query.with_value(key, value) }
+    }
+
+    /// Returns the advice to retry around node-redlock's `using()`.
+    fn own_retries(query: &CheckQuery) -> Advice {
+        Advice::setting(query, &schema::USING, Value::Keyword(UsingMode::Retried.keyword()))
+    }
+
     /// Returns the change that removes the finding `id` whatever the lease, if there is one.
     pub(super) fn for_finding(id: FindingId, query: &CheckQuery) -> Option<Advice> {
         let lock = query.lock;
@@ -40,6 +54,13 @@ impl Advice {
         match id {
             FindingId::SharedConnection => {
                 advise(&schema::POOL, Params { pool: PoolMode::Session, ..lock })
+            }
+            FindingId::LocalCache => {
+                let shared = Value::Keyword(CacheScope::Shared.keyword());
+                Some(Advice::setting(query, &schema::CACHE, shared))
+            }
+            FindingId::WaitConsumesLease if lock.using == UsingMode::Plain => {
+                Some(Advice::own_retries(query))
             }
             FindingId::ClientClocks => advise(&schema::DB_TIME, Params { db_time: true, ..lock }),
             FindingId::StaleCandidate => advise(&schema::RECHECK, Params { recheck: true, ..lock }),
@@ -85,11 +106,42 @@ impl Advice {
         Some(Advice { key: &schema::POOL, query: CheckQuery { lock, ..*query } })
     }
 
+    /// Returns the advice for a `failover` that is missed because nobody is there to take over.
+    pub(super) fn for_takeover(failover: &Measurement, query: &CheckQuery) -> Option<Advice> {
+        let lock = query.lock;
+        if lock.deployment.has_standby == Some(false) {
+            return Some(Advice::setting(query, &schema::STANDBY, Value::Keyword("on")));
+        }
+
+        premature_timeout(failover)?;
+        Advice::patient_waiter(query)
+    }
+
+    /// Returns the advice to wait without a limit, unless the lock does already or is that of a job.
+    fn patient_waiter(query: &CheckQuery) -> Option<Advice> {
+        let lock = query.lock;
+        if lock.workload.is_scheduled() || !lock.profile().has_bounded_wait() {
+            return None;
+        }
+
+        let patient = Params { tries: None, max_wait: None, ..lock };
+        Some(if lock.counts_wait_against_lease() && lock.using == UsingMode::Plain {
+            Advice::own_retries(&query.with_settings(patient))
+        } else {
+            Advice { key: &schema::TRIES, query: query.with_settings(patient) }
+        })
+    }
+
     /// Returns the advice to skip a run if another instance holds the lock.
     fn single_attempt(query: &CheckQuery) -> Advice {
-        let mut query = query.with_value(&schema::MAX_WAIT, Value::Duration(Duration::ZERO));
-        query.unmodeled = query.unmodeled.without(Unmodeled::BlockingJob);
-        Advice { key: &schema::MAX_WAIT, query }
+        let mut advice =
+            if query.lock.library_field(&schema::TRIES).is_some() || query.lock.tries > Some(1) {
+                Advice::setting(query, &schema::TRIES, Value::Number(1))
+            } else {
+                Advice::setting(query, &schema::MAX_WAIT, Value::Duration(Duration::ZERO))
+            };
+        advice.query.unmodeled = query.unmodeled.without(Unmodeled::BlockingJob);
+        advice
     }
 
     fn against_repetition(query: &CheckQuery) -> Option<Advice> {
@@ -143,7 +195,8 @@ impl Advice {
 
         let deadline = Params { deadline: lock.deadline.or(Some(lease / 2)), ..lock };
         [
-            Advice::of(query, &schema::TRIES, Params { tries: None, ..lock }),
+            Advice::patient_waiter(query),
+            Advice::of(query, &schema::NODE_CHECK, Params { node_check: false, ..lock }),
             renewal,
             Advice::of(query, &schema::DEADLINE, deadline),
         ]
@@ -161,6 +214,14 @@ impl Advice {
         let setting = Setting::of(&schema::LEASE, &advice.query.lock);
         if setting != Setting::of(&schema::LEASE, &lock) && setting.has_default() {
             advice.query.lock.lease = default_lock(lock.library, lock.service).lease;
+        }
+        // The recommended code for a renewal stops at a lost lock, and does not wait within `using()`.
+        let renewing = &mut advice.query.lock;
+        if renew == RenewalChoice::On && renewing.library.is_some() {
+            renewing.abort_on_lease_loss |= renewing.renewer() == Renewer::Application;
+            if renewing.counts_wait_against_lease() && renewing.using == UsingMode::Plain {
+                renewing.using = UsingMode::Retried;
+            }
         }
         advice.query.assumed = advice.query.assumed.without(&schema::LEASE);
         Some(advice)

@@ -1,10 +1,9 @@
 //! Finds the causes that a symptom can have with the user's lock, and rates them by its values.
 
 use locksim_analysis::Run;
-use locksim_analysis::assumption::is_evictable;
 use locksim_model::service::FailoverMode;
 use locksim_model::{ClientId, Duration, EventKind, OutageMode, Start, Time, WorkloadKind};
-use locksim_params::library::{LibraryId, SymptomId};
+use locksim_params::library::{CaveatOwner, LibraryId, NO_EVICTION, SymptomId};
 use locksim_params::{Params, PoolMode, RenewalChoice, Resolved, Scenario, schema};
 use serde::{Deserialize, Serialize};
 
@@ -195,6 +194,11 @@ fn runs_with(cause: SymptomCause, lock: Params) -> Vec<Params> {
         | SymptomCause::BusyScheduler
         | SymptomCause::Eviction => Vec::new(),
     }
+}
+
+/// Returns whether Redis can evict the key of `lock`, if it is configured to evict keys.
+fn is_evictable(lock: &Params) -> bool {
+    CaveatOwner::of(lock).conditions().contains(&NO_EVICTION) && lock.profile().expires()
 }
 
 /// What a run must have to show a symptom.

@@ -6,6 +6,7 @@ use locksim_params::Resolved;
 use super::connection::with_tuned_connection;
 use super::requirement::{Measurement, RequiredValues, Requirement};
 use super::rounding::DurationGrid;
+use super::server_timeouts::with_fast_deployment;
 use super::sizing::{Goal, shortest, size, trim};
 use super::tuning::Tuning;
 use super::waiting::with_hold_and_attempts;
@@ -34,6 +35,7 @@ impl Conflict {
         }
 
         let patient = RequiredValues { failover_time: None, ..required };
+        let lock = &with_fast_deployment(lock, required);
         let lock = &with_tuned_connection(lock, required).unwrap_or(*lock);
         let tuning = Tuning::new(with_hold_and_attempts(lock, required));
         let lock = fastest(tuning, patient)

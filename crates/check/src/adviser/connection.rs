@@ -3,14 +3,14 @@
 use locksim_params::{CONNECTION_KEYS, Resolved};
 
 use super::coverage::awaits_request_to_step_down;
-use super::requirement::{RequiredValues, Requirement, UnstatedConnection};
+use super::requirement::{LockOrigin, RequiredValues, Requirement};
 
 /// Returns `lock` with the connection of its tuned example client, if that is a change, and
 /// the required outage or a leader that steps down too late calls for one.
 pub fn with_tuned_connection(lock: &Resolved, required: RequiredValues) -> Option<Resolved> {
     let params = lock.params();
-    let is_ideal = required.unstated_connection == UnstatedConnection::Ideal
-        && lock.with_real_connection() != *lock;
+    let is_ideal =
+        required.origin == LockOrigin::Simulation && lock.with_real_connection() != *lock;
     let may_step_down_late = awaits_request_to_step_down(lock.setup())
         && !required.waived.contains(Requirement::Partition);
     if is_ideal || (required.outage.is_none() && !may_step_down_late) {

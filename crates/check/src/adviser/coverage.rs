@@ -3,7 +3,7 @@
 use locksim_model::{ServiceKind, Setup};
 use locksim_params::library::syntax::Unmodeled;
 use locksim_params::schema::{self, name};
-use locksim_params::{CONNECTION_KEYS, Key};
+use locksim_params::{CONNECTION_KEYS, CacheScope, Key};
 
 use super::requirement::Requirement::{
     self, Attempts, FailoverTime, LibraryRules, Outage, Partition, Pause, Period, Skew, Work,
@@ -22,9 +22,16 @@ pub enum UncheckedReason {
     /// An instance can be so late that the key of its period has expired, which never happens in
     /// the model.
     PeriodKeyExpiry,
-    /// An instance can start after the first renewal has ended the minimum hold, which never happens
-    /// in the model.
-    RenewalEndsHold,
+    /// A job can wait for a thread while another job runs, which adds to its skew.
+    BusyScheduler,
+    /// It is not known whether all servers see the lock.
+    UnknownCache,
+    /// No other server sees the lock.
+    LocalCache,
+    /// The next leader is a pod that replaces the one on a dead node, which can take any time.
+    PodReplacement,
+    /// A round trip takes longer than the library allows an attempt.
+    AttemptTimeout,
     /// The lock has something that the model does not.
     Unmodeled(Unmodeled),
     /// The requirement has no meaning for this lock.
@@ -33,6 +40,22 @@ pub enum UncheckedReason {
     InvalidSettings,
     /// The model cannot determine the limit.
     UnknownLimit,
+}
+
+impl UncheckedReason {
+    /// Returns whether the lock's own settings meet the requirement, so that a fix has to as well.
+    pub(super) fn is_about_deployment(self) -> bool {
+        use UncheckedReason::*;
+        matches!(self, BusyScheduler | UnknownCache | LocalCache | PodReplacement)
+    }
+}
+
+/// Returns whether a lock in Laravel's cache is meant to exclude more than that cache may reach.
+pub fn needs_shared_cache(query: &CheckQuery) -> bool {
+    (schema::CACHE.is_relevant)(&query.lock)
+        && (query.lock.once
+            || query.requirements.skew.is_some()
+            || query.lock.deployment.cache == Some(CacheScope::Process))
 }
 
 /// Returns why the settings in `query` do not allow `requirement` to be measured, if they do not.
@@ -59,7 +82,7 @@ fn affected_by(feature: Unmodeled, query: &CheckQuery) -> &'static [Requirement]
         Unmodeled::ErrorPolicy => &[Pause, Outage, Partition],
         Unmodeled::Provider | Unmodeled::RenewalOptions | Unmodeled::Failsafe => &[Outage],
         // On Kubernetes, no event tells a replica that the leader key has expired.
-        Unmodeled::OtherDcs => &[Outage, FailoverTime],
+        Unmodeled::OtherDcs | Unmodeled::EtcdV2 => &[Outage, FailoverTime],
         Unmodeled::WatchdogMargin => &[Pause, Outage],
         Unmodeled::SessionStore => &[Pause, Outage, FailoverTime, Partition],
         // An extension that nothing relies on only makes the lock last longer.
@@ -72,6 +95,7 @@ fn affected_by(feature: Unmodeled, query: &CheckQuery) -> &'static [Requirement]
         // A scheduler can only delay a failover, so one that is too slow still has to be measured.
         Unmodeled::Scheduler
         | Unmodeled::ZeroTimeout
+        | Unmodeled::IgnoredSetting
         | Unmodeled::ShortWatchdog
         | Unmodeled::Watchdog => &[],
     }
@@ -83,10 +107,11 @@ pub fn depends_on(query: &CheckQuery, requirement: Requirement, key: &Key) -> bo
         name::DB_TIME | name::NODES | name::MANAGER | name::RECHECK | name::RELEASE => &[],
         name::EVERY if query.lock.once => &[Work, Pause, Outage, Period, Skew, FailoverTime],
         name::EVERY | name::SCHEDULE => &[Period, Skew, FailoverTime],
-        name::TRIES if query.lock.workload.is_scheduled() => &[],
-        name::TRIES | name::MAX_WAIT => &[Attempts, Skew],
-        name::RETRY if query.lock.profile().expires() => &[Attempts, FailoverTime],
-        name::RETRY => &[Attempts],
+        name::TRIES | name::MAX_WAIT | name::RETRY => {
+            return depends_on_waiting(query, requirement, key);
+        }
+        name::STANDBY | name::START_TIMEOUT | name::QUERY_CHECK => &[FailoverTime],
+        name::CACHE | name::SCHEDULER_THREADS | name::SCHEDULED_JOBS => &[Skew],
         name::HOLD => &[LibraryRules, Period, Skew],
         name::REQUEST_TIMEOUT if awaits_request_to_step_down(query.run().setup()) => {
             &[Outage, Partition]
@@ -106,6 +131,25 @@ pub fn depends_on(query: &CheckQuery, requirement: Requirement, key: &Key) -> bo
         _ => Requirement::ALL,
     };
     affected.contains(&requirement)
+}
+
+/// Returns whether the result for `requirement` depends on `key`, which decides how a client waits.
+fn depends_on_waiting(query: &CheckQuery, requirement: Requirement, key: &Key) -> bool {
+    let lock = &query.lock;
+    let is_delay = key == &schema::RETRY;
+    match requirement {
+        Attempts => true,
+        Skew => !is_delay || lock.tries > Some(1),
+        FailoverTime if is_delay => lock.profile().expires(),
+        // A hand-written lock is a single attempt, unless the user says otherwise.
+        FailoverTime => {
+            query.requirements.failover_time.is_some()
+                && lock.library.is_some()
+                && !lock.workload.repeats()
+        }
+        Work | Pause | Outage => lock.counts_wait_against_lease() && lock.tries != Some(1),
+        LibraryRules | Period | Partition => false,
+    }
 }
 
 /// Returns whether a leader that cannot renew keeps leading until its release request fails.

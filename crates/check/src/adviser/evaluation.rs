@@ -6,9 +6,9 @@ mod judging;
 mod measuring;
 mod reporting;
 
-use locksim_analysis::assumption::{Assumption, LimitKind};
 use locksim_model::limits::LimitValue;
 use locksim_model::{Anchor, ClientId, Duration, JobTrigger, Outcome, Setup, Start};
+use locksim_params::library::Condition;
 use locksim_params::{Key, Resolved, Scenario, schema};
 
 use super::coverage::{UncheckedReason, depends_on, skip_reason};
@@ -110,7 +110,7 @@ impl Evaluation {
         let run = failover.base.setup();
         let is_regular =
             run.workload.trigger() == Some(JobTrigger::Cron) && self.required.longest_gap.is_none();
-        if !is_regular || self.is_stated(Requirement::FailoverTime) {
+        if !is_regular || run.jobs_wait_forever() || self.is_stated(Requirement::FailoverTime) {
             return None;
         }
         let period = run.workload.period()?;
@@ -158,26 +158,12 @@ impl Evaluation {
         requirement.key().is_some_and(|key| self.query.requirements.get(key).is_some())
     }
 
-    /// Returns what the limit for `requirement` assumes about the user's client.
-    pub fn assumptions(&self, requirement: Requirement) -> Vec<Assumption> {
-        let kind = match requirement {
-            Requirement::Work => LimitKind::Work,
-            Requirement::Pause => LimitKind::Pause,
-            Requirement::Outage => LimitKind::Outage,
-            Requirement::FailoverTime => LimitKind::Failover,
-            Requirement::Partition => LimitKind::LeaderOverlap,
-            Requirement::Skew => LimitKind::Skew,
-            Requirement::LibraryRules | Requirement::Attempts | Requirement::Period => {
-                return Vec::new();
-            }
-        };
-        let Some(measured) = self.measurement(requirement) else { return Vec::new() };
-        let mut all = Assumption::of_limit(&measured.base, kind, measured.limit.duration);
-        // A job whose period is unknown is measured as a single update, but is still a job.
-        if self.query.lock.workload.is_scheduled() {
-            all.retain(|assumption| *assumption != Assumption::SchedulerLock);
-        }
-        all
+    /// Returns what must be true for the limit for `requirement` to hold.
+    pub fn conditions(&self, requirement: Requirement) -> Vec<&'static Condition> {
+        let measured = self.measurement(requirement).zip(requirement.limit_kind());
+        measured.map_or(Vec::new(), |(measured, kind)| {
+            measured.base.conditions(kind, measured.limit.duration)
+        })
     }
 
     /// Returns the assumed settings on which the result for `requirement` depends.
@@ -195,12 +181,15 @@ impl Evaluation {
 
     /// Returns a run in which the work or a pause clearly exceeds its limit.
     pub fn breaking_run(&self, requirement: Requirement) -> Option<Resolved> {
+        let measured = self.measurement(requirement)?;
         let lock = self.query.run();
         let lease =
             self.limit(requirement)?.max(lock.setup().profile().lease().unwrap_or_default());
         let duration = round_up(lease * 3 / 2);
         let required = if requirement == Requirement::Work {
             RequiredValues { work: Some(duration), ..self.required }
+        } else if measured.bound.is_some() {
+            RequiredValues { pause: Some(duration), ..self.required }
         } else {
             // A pause during the work shows the harm, while the worst one may only cost the lock.
             // A holder that would notice the loss has to pause just before its write.

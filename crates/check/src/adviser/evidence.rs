@@ -1,6 +1,7 @@
 //! Builds the example runs for a report. They show the same fault with the current and the proposed
 //! settings.
 
+use locksim_analysis::bounds::with_host_pause;
 use locksim_model::limits::{DataLoss, Disruption, ToleranceSearch, max_work, with_skew};
 use locksim_model::{
     Backoff, ClientId, ClientSetup, Duration, EventKind, OutageMode, Outcome, OutcomeClass,
@@ -11,6 +12,7 @@ use locksim_view::Resource;
 
 use super::requirement::{Measurement, RequiredValues, Requirement};
 use super::rounding::SECOND;
+use super::waiting::premature_timeout;
 use crate::query::{CheckQuery, with_scenario_of};
 
 /// The number of seeds to try when searching for the longest overlap of two leaders.
@@ -98,6 +100,9 @@ fn worst_case_run(requirement: Requirement, lock: &Resolved, required: RequiredV
             with_skew(&run, late).with_work(work.min(late / 2))
         }
         Requirement::Pause => match required.pause {
+            Some(pause) if required.measure(requirement, lock).bound.is_some() => {
+                with_host_pause(&run, pause)
+            }
             Some(pause) => disrupted(Disruption::Pause, pause),
             None => witness(),
         },
@@ -113,6 +118,9 @@ fn worst_case_run(requirement: Requirement, lock: &Resolved, required: RequiredV
         }
         Requirement::FailoverTime => {
             let failover = required.measure(requirement, lock);
+            if premature_timeout(&failover).is_some() {
+                return Evidence::WithUrl(crash());
+            }
             return Evidence::of(&failover.base, failover.limit.witness);
         }
         Requirement::Partition => with_max_leader_overlap(witness().with_work(work)),
@@ -127,6 +135,12 @@ pub fn failing_run(
     lock: &Resolved,
     required: RequiredValues,
 ) -> Option<Evidence> {
+    let is_beyond_runs = requirement == Requirement::FailoverTime
+        && required.measure(requirement, lock).bound.is_some();
+    if is_beyond_runs {
+        return None;
+    }
+
     let evidence = worst_case_run(requirement, lock, required);
     let outcome = Outcome::of(&Setup { check: StorageCheck::Unchecked, ..*evidence.setup() });
     let is_shown = match requirement {
@@ -177,7 +191,11 @@ pub fn replay_with_settings(run: &Resolved, query: &CheckQuery) -> Resolved {
     let lock = if run.workload == query.lock.workload { query.run() } else { query.update_run() };
     // Keep the run's own clients, network settings and unlimited attempts.
     let Params { clients, latency, jitter, .. } = *run;
-    let tries = run.tries.and(lock.params().tries);
+    let tries = if run.workload.is_scheduled() {
+        lock.params().tries
+    } else {
+        run.tries.and(lock.params().tries)
+    };
     Params { clients, latency, jitter, tries, ..with_scenario_of(*lock.params(), run) }.resolve()
 }
 

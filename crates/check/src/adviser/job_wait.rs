@@ -6,7 +6,7 @@
 use locksim_model::limits::with_skew;
 use locksim_model::{Duration, Outcome, StorageCheckKind};
 use locksim_params::library::syntax::Unmodeled;
-use locksim_params::{ranges, schema};
+use locksim_params::{Params, ranges, schema};
 use locksim_view::Resource;
 
 use super::coverage::skip_reason;
@@ -39,11 +39,19 @@ impl JobWait {
             return Some(provenance.long_wait().map_or(JobWait::Unknown, JobWait::Limited));
         }
 
-        match query.lock.profile().max_wait() {
-            Some(Duration::ZERO) => None,
-            Some(wait) => Some(JobWait::Limited(wait)),
-            None if query.unmodeled.contains(Unmodeled::BlockingJob) => Some(JobWait::Unlimited),
-            None => None,
+        if query.unmodeled.contains(Unmodeled::BlockingJob) && query.lock.max_wait.is_none() {
+            return Some(JobWait::Unlimited);
+        }
+
+        let job = Params { storage: StorageCheckKind::Unchecked, ..query.lock }.resolve();
+        let has_own_backoff =
+            query.lacks(&schema::RETRY) || query.unmodeled.contains(Unmodeled::Backoff);
+        match job.setup().longest_wait() {
+            _ if query.lacks(&schema::TRIES) => Some(JobWait::Unknown),
+            Duration::ZERO => None,
+            Duration::FOREVER => Some(JobWait::Unlimited),
+            _ if has_own_backoff && query.lock.max_wait.is_none() => Some(JobWait::Unknown),
+            wait => Some(JobWait::Limited(wait)),
         }
     }
 }
@@ -71,9 +79,11 @@ pub(super) fn repetition(query: &CheckQuery, provenance: Provenance) -> Option<F
     let outlasts_lease = fixed_lease(query).is_some_and(|lease| wait > lease);
     let may_keep_lock = query.unmodeled.contains(Unmodeled::NoRelease);
 
-    if outlasts_lease || (outlasts_run && !may_keep_lock) {
+    let is_certain = outlasts_lease || (outlasts_run && !may_keep_lock);
+    if is_certain && !query.assumed.contains(&schema::TRIES) {
         Some(Finding::new(id, witness(query, wait)))
-    } else if outlasts_run {
+    } else if outlasts_lease || wait > query.lock.hold {
+        // The stated work is that of the longest run, and a shorter one is repeated.
         Some(uncertain)
     } else {
         None
@@ -97,7 +107,10 @@ fn witness(query: &CheckQuery, wait: Duration) -> Option<Evidence> {
 
     let wait = wait.min(*ranges::MAX_WAIT.end());
     let short = (wait.min(query.lock.every) / 2).min(SECOND * 5);
-    let base = query.run().to_custom().edit(|params| params.max_wait = Some(wait));
+    let mut base = query.run().to_custom();
+    if !base.setup().jobs_wait() {
+        base = base.edit(|params| params.max_wait = Some(wait));
+    }
     let durations = query.requirements.work.into_iter().chain([short]);
     let mut runs = durations.map(|work| with_skew(base.setup(), Duration::ZERO).with_work(work));
     runs.find(|run| Outcome::of(run).duplicates > 0).map(|run| Evidence::of(&base, run))

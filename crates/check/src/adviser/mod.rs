@@ -29,6 +29,7 @@ mod propose;
 mod requirement;
 mod risks;
 mod rounding;
+mod server_timeouts;
 mod sizing;
 mod status;
 mod tradeoff;
@@ -44,15 +45,16 @@ pub use evidence::{Evidence, replay_with_settings};
 pub use finding::Finding;
 pub use job_wait::JobWait;
 use locksim_model::protocol::Protocol;
-use locksim_model::{Duration, JobTrigger, OutageMode, Outcome};
+use locksim_model::{Duration, FaultKind, JobTrigger, OutageMode, Outcome};
 use locksim_params::library::syntax::Unmodeled;
 use locksim_params::{Params, Resolved, schema};
 use propose::propose;
+use requirement::{LockOrigin, RequiredValues};
 pub use requirement::{Measurement, Requirement, effective_settings, with_margin};
-use requirement::{RequiredValues, UnstatedConnection};
 pub use status::{LockStatus, RequirementStatus, RequirementStatusKind, WarningPolicy};
 pub use tradeoff::{LeaseTradeoff, lease_tradeoffs};
 pub use tuning::{drift_tolerance, lease_to_hold_ratio};
+pub use waiting::premature_timeout;
 
 pub use crate::finding_id::{FindingId, Severity};
 use crate::input::Provenance;
@@ -121,7 +123,7 @@ pub fn with_proposed_settings(run: &Resolved) -> Option<Resolved> {
     let modes =
         modes.map(|mode| if mode == OutageMode::LoseState { OutageMode::Refuse } else { mode });
     required.outage_modes = KeywordSet::EMPTY.with(modes.chain([OutageMode::Hang]));
-    required.unstated_connection = UnstatedConnection::Ideal;
+    required.origin = LockOrigin::Simulation;
 
     let follow = |query, id| Advice::for_finding(id, &query).map_or(query, |advice| advice.query);
     let safeguards = [
@@ -133,6 +135,10 @@ pub fn with_proposed_settings(run: &Resolved) -> Option<Resolved> {
         FindingId::ReleaseBeforeCommit,
     ];
     let mut query = safeguards.into_iter().fold(original, follow);
+    // No lease outlasts a partition while the session depends on its node.
+    if run.setup().faults.iter().any(|fault| fault.kind == FaultKind::Partition) {
+        query = query.with_settings(Params { node_check: false, ..query.lock });
+    }
     if query.lock.library.is_none() && query.is_applicable(RequirementKey::Skew) {
         query.lock.hold = waiting::with_skew_protection(&query.run(), required).params().hold;
     }
@@ -176,7 +182,10 @@ fn can_propose_fix(current: &Evaluation) -> bool {
         || (current.fails(Requirement::Period) && query.lock.hold >= query.lock.every * 2);
     // A fix would start from the library’s minimum, and leave the zero in place.
     let has_zero = query.unmodeled.contains(Unmodeled::ZeroTimeout);
-    if has_zero || is_blind || sets_rate {
+    // With enough contention, a wait without a limit uses up any lease.
+    let waits_too_long =
+        query.lock.tries.is_none() && current.finding(FindingId::WaitConsumesLease).is_some();
+    if has_zero || is_blind || sets_rate || waits_too_long {
         return false;
     }
     current.can_simulate()
@@ -188,7 +197,14 @@ fn required_for_fix(current: &Evaluation) -> RequiredValues {
     let all = current.required_with_unknown();
     let is_decidable = all != current.required
         && propose(&current.query.run(), all.waiving(Requirement::FailoverTime)).is_some();
-    if is_decidable { all } else { current.required }
+    let required = if is_decidable { all } else { current.required };
+
+    // Only advice helps a leader that never learns of a loss, which is no reason to leave its lease wrong.
+    if current.query.run().setup().has_unaware_leaders() {
+        required.waiving(Requirement::Partition)
+    } else {
+        required
+    }
 }
 
 /// Returns settings that meet the failover time in `required` as long as the job's timers stay on
@@ -259,20 +275,34 @@ impl Assessment {
         let mut advice: Vec<Advice> = findings
             .filter_map(|finding| Advice::for_finding(finding.id, &remaining.query))
             .collect();
+        // With a key per period, a job no longer waits either.
+        if advice.iter().any(|advice| advice.key == &schema::ONCE)
+            && remaining.query.lock.max_wait.is_none()
+        {
+            advice.retain(|advice| ![&schema::MAX_WAIT, &schema::TRIES].contains(&advice.key));
+        }
         if remaining.finding(FindingId::SharedConnection).is_some()
             && let Some(transaction_lock) = Advice::transaction_lock(&remaining.query)
         {
             advice.push(transaction_lock);
         }
 
-        // Stepping down sooner is an alternative to a longer lease.
-        let split_brain = self
-            .fixed_findings()
-            .find(|finding| matches!(finding.id, FindingId::SplitBrain | FindingId::SlowRelease));
-        if let Some(finding) = split_brain
-            && let Some(step_down) = Advice::for_finding(finding.id, &current.query)
+        // Stepping down sooner, or waiting outside the library, is an alternative to a longer lease.
+        let has_alternative = |finding: &&Finding| {
+            use FindingId::{SlowRelease, SplitBrain, WaitConsumesLease};
+            matches!(finding.id, SplitBrain | SlowRelease | WaitConsumesLease)
+        };
+        if let Some(finding) = self.fixed_findings().find(has_alternative)
+            && let Some(alternative) = Advice::for_finding(finding.id, &current.query)
         {
-            advice.push(step_down);
+            advice.push(alternative);
+        }
+
+        if let Some(failover) = remaining.measurement(Requirement::FailoverTime)
+            && remaining.is_missed(Requirement::FailoverTime)
+            && (self.conflict.is_none() || failover.bound.is_some())
+        {
+            advice.extend(Advice::for_takeover(failover, &remaining.query));
         }
 
         let has_fix = |advice: &Advice| propose(&advice.query.run(), current.required).is_some();
@@ -286,7 +316,9 @@ impl Assessment {
         } else {
             None
         };
-        if let Some(alternative) = alternative {
+        if let Some(alternative) =
+            alternative.filter(|new| advice.iter().all(|old| old.key != new.key))
+        {
             advice.push(alternative);
         }
 

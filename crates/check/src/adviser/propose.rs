@@ -9,9 +9,10 @@ use locksim_params::{Resolved, schema};
 use super::connection::{with_tuned_connection, without_needless_tuning};
 use super::requirement::{RequiredValues, Requirement, effective_settings};
 use super::rounding::{DurationGrid, SECOND};
+use super::server_timeouts::{with_fast_deployment, with_own_deployment};
 use super::sizing::{Goal, size};
 use super::tuning::{Tuning, with_lease};
-use super::waiting::with_hold_and_attempts;
+use super::waiting::{with_hold_and_attempts, with_patient_waiter};
 use crate::query::is_configurable;
 
 /// Returns the proposed settings, which equal `lock` if nothing is better, or `None` if no
@@ -20,7 +21,12 @@ pub fn propose(lock: &Resolved, required: RequiredValues) -> Option<Resolved> {
     if required.has_fatal_outage_for(lock) {
         return None;
     }
-    let lock = &with_watch_retry(lock, required);
+    let start = with_watch_retry(&with_fast_deployment(lock, required), required);
+    let fixed = with_connection_and_durations(&start, required)?;
+    Some(with_patient_waiter(&with_own_deployment(fixed, lock, required), required))
+}
+
+fn with_connection_and_durations(lock: &Resolved, required: RequiredValues) -> Option<Resolved> {
     let with_durations = |lock: &Resolved| {
         with_longest_hold(lock, required).or_else(|| with_shorter_hold(lock, required))
     };
@@ -136,7 +142,7 @@ fn resize(tuning: Tuning, required: RequiredValues) -> Option<Resolved> {
     let goal = Goal::with_margin(required).keeping(&tuning.lock);
     let sized = |tuning: Tuning| size(&tuning, goal).filter(|lock| required.is_met_by(lock));
     let failover =
-        |lock: &Resolved| required.measure(Requirement::FailoverTime, lock).limit.duration.finite();
+        |lock: &Resolved| required.measure(Requirement::FailoverTime, lock).simulated().finite();
 
     let lock = sized(tuning)?;
     if !lock.params().workload.is_leader() {

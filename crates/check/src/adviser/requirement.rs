@@ -1,11 +1,13 @@
 //! The requirements, and the measurements that decide whether a lock meets them.
 
+use locksim_analysis::bounds::{Bound, with_earliest_disconnect, with_longest_wait};
 use locksim_model::limits::{
     Disruption, Limit, LimitValue, ToleranceSearch, acquire_timeout, failover_time, leader_overlap,
     max_work, min_hold_ends_before_next_run, outage_tolerance, pause_tolerance, skew_tolerance,
     steps_down_in_time, unavoidable_overlap, with_skew,
 };
 use locksim_model::{Duration, JobTrigger, OutageMode, Setup};
+use locksim_params::library::LimitKind;
 use locksim_params::{Resolved, keyword_enum, ranges};
 
 use super::rounding::SECOND;
@@ -54,6 +56,19 @@ impl Requirement {
         }
     }
 
+    /// Returns the kind of its limit, if that can have conditions and bounds.
+    pub fn limit_kind(self) -> Option<LimitKind> {
+        match self {
+            Requirement::Work => Some(LimitKind::Work),
+            Requirement::Skew => Some(LimitKind::Skew),
+            Requirement::Pause => Some(LimitKind::Pause),
+            Requirement::Outage => Some(LimitKind::Outage),
+            Requirement::FailoverTime => Some(LimitKind::Failover),
+            Requirement::Partition => Some(LimitKind::LeaderOverlap),
+            Requirement::LibraryRules | Requirement::Attempts | Requirement::Period => None,
+        }
+    }
+
     /// Returns whether the required value is a maximum rather than a minimum.
     pub fn is_upper_bound(self) -> bool {
         matches!(self, Requirement::FailoverTime | Requirement::Partition)
@@ -89,6 +104,8 @@ pub struct Measurement {
     /// The worst-case duration that the settings achieve, such as their pause tolerance. For a
     /// pass/fail requirement, this is `Unbounded` if it is met and `Impossible` otherwise.
     pub limit: Limit,
+    /// What makes the limit worse than in any simulated run, if anything does.
+    pub bound: Option<Bound>,
     /// For the outage tolerance, the form of outage that is tolerated least.
     pub outage_mode: Option<OutageMode>,
     /// For the outage tolerance, the limit for each form that was measured, by its place in
@@ -106,6 +123,7 @@ impl Measurement {
             required: None,
             is_met: Some(is_met),
             limit,
+            bound: None,
             outage_mode: None,
             by_outage_mode: Default::default(),
             base,
@@ -118,6 +136,16 @@ impl Measurement {
         limits.filter_map(|(mode, limit)| Some((*mode, limit?)))
     }
 
+    /// Returns this measurement for a requirement that is missed although its limit is good enough.
+    pub(super) fn missed(self) -> Measurement {
+        Measurement { is_met: Some(false), ..self }
+    }
+
+    /// Returns the limit without its [`Bound`].
+    pub fn simulated(&self) -> LimitValue {
+        self.bound.map_or(self.limit.duration, |bound| bound.simulated)
+    }
+
     /// Returns whether the settings are known to miss the requirement.
     pub fn fails(&self) -> bool {
         self.is_met == Some(false)
@@ -126,6 +154,9 @@ impl Measurement {
     /// Returns the URL parameters of the example run that demonstrates the limit, or `None` if that
     /// run cannot be expressed as a URL.
     pub fn witness(&self) -> Option<Resolved> {
+        if self.bound.is_some_and(|bound| !bound.has_witness()) {
+            return None;
+        }
         self.base.reproduce(&self.limit.witness)
     }
 }
@@ -134,13 +165,14 @@ fn pass_fail_limit(is_met: bool, witness: Setup) -> Limit {
     Limit { duration: if is_met { LimitValue::Unbounded } else { LimitValue::Impossible }, witness }
 }
 
-/// What stands for the connection of a lock that has neither a library nor any setting for one.
+/// Where a lock comes from, which decides what its limits allow for beyond its settings.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum UnstatedConnection {
-    /// The connection of the service's usual client, because the lock is somebody's real one.
-    Usual,
-    /// The ideal connection, because the lock is that of a simulated run.
-    Ideal,
+pub enum LockOrigin {
+    /// The lock is somebody's real one. Unless it states a connection, it has that of the service's usual
+    /// client, and each [`Bound`] applies to it.
+    Deployment,
+    /// The lock is that of a simulated run, which has nothing but what the model has.
+    Simulation,
 }
 
 /// The durations that a lock must tolerate or achieve. `None` means that nothing is required.
@@ -154,8 +186,8 @@ pub struct RequiredValues {
     pub outage: Option<Duration>,
     /// The forms that the outage can take. Never empty.
     pub outage_modes: KeywordSet<OutageMode>,
-    /// The connection with which a lock is exposed to an outage if it states none.
-    pub unstated_connection: UnstatedConnection,
+    /// Where the lock comes from.
+    pub origin: LockOrigin,
     pub acquire_time: Option<Duration>,
     pub failover_time: Option<Duration>,
     /// The gap of an irregular schedule within which the failover time must be met.
@@ -180,7 +212,7 @@ impl RequiredValues {
             waived_pause: Duration::ZERO,
             outage: query.required_value(RequirementKey::Outage),
             outage_modes: query.requirements.required_outage_modes(),
-            unstated_connection: UnstatedConnection::Usual,
+            origin: LockOrigin::Deployment,
             acquire_time: query.required_value(RequirementKey::AcquireTime),
             failover_time: query.required_value(RequirementKey::FailoverTime),
             longest_gap: query.longest_gap,
@@ -267,7 +299,7 @@ impl RequiredValues {
     /// renews works through several renewals, so that the limits hold for any duration. Any other
     /// holder does no work, so that a failure is certain for any duration.
     pub fn base_run(self, lock: &Resolved) -> Resolved {
-        let lock = &with_lease_timer(&effective_settings(lock));
+        let lock = &effective_settings(lock);
         let setup = lock.setup();
         let work = match self.work {
             _ if setup.workload.kind().is_leader() => None,
@@ -282,12 +314,15 @@ impl RequiredValues {
 
     /// Returns the [base run](Self::base_run) in which `requirement` is measured.
     pub fn base_run_for(self, requirement: Requirement, lock: &Resolved) -> Resolved {
-        if requirement == Requirement::Outage
-            && self.unstated_connection == UnstatedConnection::Usual
-        {
-            return self.base_run(&lock.with_real_connection());
+        match (requirement, self.origin) {
+            (Requirement::Outage, LockOrigin::Deployment) => {
+                self.base_run(&with_earliest_disconnect(&lock.with_real_connection()))
+            }
+            (Requirement::Partition, LockOrigin::Deployment) => {
+                self.base_run(&with_earliest_disconnect(lock))
+            }
+            _ => self.base_run(lock),
         }
-        self.base_run(lock)
     }
 
     /// Returns the required forms of outage, without any that does the same to `run` as another.
@@ -300,10 +335,22 @@ impl RequiredValues {
         KeywordSet::EMPTY.with(self.outage_modes.iter().filter(is_first_of_its_kind)).iter()
     }
 
-    /// Returns `base` with a lease that lasts for as long as its holder has no rival. With a key per
+    /// Returns the run of `base` in which `requirement` is measured.
+    fn worst_run(self, requirement: Requirement, base: &Resolved) -> Setup {
+        match requirement.limit_kind() {
+            Some(kind) if Requirement::TOLERANCES.contains(&requirement) => {
+                self.exclusive_run(match self.origin {
+                    LockOrigin::Deployment => with_longest_wait(base, kind),
+                    LockOrigin::Simulation => *base.setup(),
+                })
+            }
+            _ => *base.setup(),
+        }
+    }
+
+    /// Returns `run` with a lease that lasts for as long as its holder has no rival. With a key per
     /// period, nobody takes an expired lock before the next run is due.
-    fn exclusive_run(self, base: &Resolved) -> Setup {
-        let run = *base.setup();
+    fn exclusive_run(self, run: Setup) -> Setup {
         let profile = run.profile();
         let is_extended = profile.is_once_per_period() && profile.expires() && !run.has_renewals();
         if !is_extended {
@@ -327,8 +374,7 @@ impl RequiredValues {
         {
             base = base.edit(|params| params.every = gap);
         }
-        let is_tolerance = Requirement::TOLERANCES.contains(&requirement);
-        let run = &if is_tolerance { self.exclusive_run(&base) } else { *base.setup() };
+        let run = &self.worst_run(requirement, &base);
 
         let mut outage_mode = None;
         let mut by_outage_mode = [None; OutageMode::ALL.len()];
@@ -365,20 +411,25 @@ impl RequiredValues {
             limit.witness.service = base.setup().service;
         }
 
+        let bound = match (requirement.limit_kind(), self.origin) {
+            (Some(kind), LockOrigin::Deployment) => Bound::apply(&base, kind, &mut limit),
+            (None, _) | (_, LockOrigin::Simulation) => None,
+        };
+
         let required = self.value_for(requirement, run);
         let is_met = match required {
             Some(max) if requirement.is_upper_bound() => Some(limit.duration.is_within(max)),
             Some(min) => Some(limit.duration.covers(min)),
             None if requirement.key().is_none() => Some(limit.duration == LimitValue::Unbounded),
-            None if is_broken(requirement, limit, run) => Some(false),
+            None if bound.is_none() && is_broken(requirement, limit, run) => Some(false),
             None => None,
         };
-        Measurement { required, is_met, limit, outage_mode, by_outage_mode, base }
+        Measurement { required, is_met, limit, bound, outage_mode, by_outage_mode, base }
     }
 
     /// Returns whether `lock` can be shown to miss a requirement without knowing its limit.
     pub fn is_refuted(self, requirement: Requirement, lock: &Resolved) -> bool {
-        let run = self.exclusive_run(&self.base_run_for(requirement, lock));
+        let run = self.worst_run(requirement, &self.base_run_for(requirement, lock));
         let Some(value) = self.value_for(requirement, &run) else { return false };
         let loses_lock = |disruption| ToleranceSearch::new(&run, disruption).loses_lock(value);
         match requirement {
@@ -435,12 +486,13 @@ impl RequiredValues {
     /// worse if it ends during a reconnect.
     pub fn is_tolerated_by(self, lock: &Resolved) -> bool {
         let survives_outage = |outage: Duration| {
-            let run = self.exclusive_run(&self.base_run_for(Requirement::Outage, lock));
+            let base = self.base_run_for(Requirement::Outage, lock);
+            let run = self.worst_run(Requirement::Outage, &base);
             let search = |mode| ToleranceSearch::new(&run, Disruption::Outage(mode));
             outage.is_zero()
                 || self.distinct_outages(&run).all(|mode| search(mode).tolerates(outage))
         };
-        let run = self.exclusive_run(&self.base_run(lock));
+        let run = self.worst_run(Requirement::Pause, &self.base_run(lock));
         ToleranceSearch::new(&run, Disruption::Pause).tolerates(self.pause.unwrap_or_default())
             && self.outage.is_none_or(survives_outage)
     }
@@ -485,16 +537,6 @@ pub fn effective_settings(lock: &Resolved) -> Resolved {
     if adjusted == *lock.params() { *lock } else { adjusted.resolve() }
 }
 
-/// Gives a leader a timer of its own if its library reports no lost lock. The limits presume one, and
-/// say so.
-fn with_lease_timer(lock: &Resolved) -> Resolved {
-    if lock.setup().has_unaware_leaders() {
-        lock.edit(|params| params.abort_on_lease_loss = true)
-    } else {
-        *lock
-    }
-}
-
 /// Returns whether a limit shows that the lock is broken, whatever the user requires.
 fn is_broken(requirement: Requirement, limit: Limit, lock: &Setup) -> bool {
     match requirement {
@@ -513,10 +555,11 @@ fn is_broken(requirement: Requirement, limit: Limit, lock: &Setup) -> bool {
     }
 }
 
-/// Returns whether the library accepts the settings and a partitioned leader steps down in time.
+/// Returns whether the library accepts the settings, and they let a partitioned leader step down in
+/// time. No durations can do that for a leader that never learns of a loss.
 pub fn is_valid_config(lock: &Resolved) -> bool {
     let setup = lock.setup();
+    let can_step_down = setup.workload.kind().is_leader() && !setup.has_unaware_leaders();
     lock.params().rule_violation().is_none()
-        && (!setup.workload.kind().is_leader()
-            || steps_down_in_time(with_lease_timer(lock).setup()))
+        && (!can_step_down || steps_down_in_time(with_earliest_disconnect(lock).setup()))
 }

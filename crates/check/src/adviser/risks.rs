@@ -19,6 +19,7 @@ use super::evidence::Evidence;
 use super::finding::Finding;
 use super::requirement::{RequiredValues, Requirement};
 use super::rounding::SECOND;
+use super::tuning::{covered_hold, lease_to_hold_ratio};
 use crate::finding_id::{FindingId, Severity};
 use crate::query::{CheckQuery, is_configurable};
 
@@ -38,8 +39,6 @@ pub const SHARED_LOCK: &[Property] = &[
 pub fn risks(query: &CheckQuery, required: RequiredValues) -> Vec<Finding> {
     let base = required.base_run(&query.run()).edit(|params| {
         params.storage = StorageCheckKind::Unchecked;
-        // The limits presume a leader’s own timer, but its risks are those without one.
-        params.abort_on_lease_loss &= !query.run().setup().has_unaware_leaders();
         params.recheck &= !query.lacks(&schema::RECHECK);
     });
     let lock = Scenarios { query, required, base };
@@ -95,6 +94,11 @@ fn may_be_handled(id: FindingId, query: &CheckQuery) -> bool {
         }
         _ => false,
     }
+}
+
+/// Returns `run` with waiters that never give up, unless they run a job, which would then repeat.
+fn with_patient_waiters(run: Params) -> Params {
+    if run.workload.is_scheduled() { run } else { Params { tries: None, max_wait: None, ..run } }
 }
 
 /// Returns `run` if it shows one of these violations.
@@ -208,11 +212,21 @@ impl Scenarios<'_> {
         }
 
         let params = self.params();
+        // A renewal can end the minimum hold, if the run lasts until then.
+        let is_cut_short =
+            lease_to_hold_ratio(&self.base) > 1 && covered_hold(&self.base) < params.hold;
+        let hold = if is_cut_short { covered_hold(&self.base) } else { params.hold };
+        let work =
+            if is_cut_short { self.setup().renewal_interval() + SECOND } else { SECOND / 10 };
+
         let is_exposed = match params.schedule {
-            JobTrigger::Cron => params.hold.is_zero() && self.required.late_start().is_none(),
-            JobTrigger::FixedRate | JobTrigger::FixedDelay => {
-                params.hold < rate_limiting_hold(period)
+            // A job that waits has a finding of its own.
+            JobTrigger::Cron => {
+                params.hold.is_zero()
+                    && self.required.late_start().is_none()
+                    && !self.setup().jobs_wait_forever()
             }
+            JobTrigger::FixedRate | JobTrigger::FixedDelay => hold < rate_limiting_hold(period),
         };
         let is_idempotent = self.query.lock.storage == StorageCheckKind::IdempotencyKey;
         if !is_exposed || is_idempotent {
@@ -221,9 +235,9 @@ impl Scenarios<'_> {
 
         let late = match params.schedule {
             JobTrigger::Cron => (SECOND * 2).min(period / 2),
-            JobTrigger::FixedRate | JobTrigger::FixedDelay => (params.hold + period) / 2,
+            JobTrigger::FixedRate | JobTrigger::FixedDelay => (hold + period) / 2,
         };
-        let run = Params { work: SECOND / 10, starts: params.starts.with(B, late), ..params };
+        let run = Params { work, starts: params.starts.with(B, late), ..params };
         if_violates(run, &[Property::Duplicate])
     }
 
@@ -328,9 +342,8 @@ impl Scenarios<'_> {
             return None;
         }
 
-        let run =
-            Params { tries: None, max_wait: None, ..self.outage(OutageMode::LoseState, SECOND) };
-        // A job makes only one attempt, and a waiter may sleep until the lease would have expired.
+        let run = with_patient_waiters(self.outage(OutageMode::LoseState, SECOND));
+        // A job may make only one attempt, and a waiter may sleep until the lease would have expired.
         let late = Params { starts: run.starts.with(B, run.pause * 2), ..run };
         if_violates(run, SHARED_LOCK).or_else(|| if_violates(late, SHARED_LOCK))
     }
@@ -338,20 +351,14 @@ impl Scenarios<'_> {
     fn partition(&self) -> Option<Resolved> {
         let profile = self.setup().profile();
         let needs_contact = self.setup().has_renewals() || !profile.has_lease();
-        let is_aware_leader =
-            self.params().workload.is_leader() && !self.setup().has_unaware_leaders();
-        if !needs_contact || is_aware_leader {
+        // For a leader, this is a requirement.
+        if !needs_contact || self.params().workload.is_leader() {
             return None;
         }
 
         let expiry = if profile.has_lease() { self.lease()? } else { profile.keepalive() };
         let faults = [holder_partition(expiry.min(*ranges::FAULT.end() / 2) * 2)].into();
-        let run = if self.params().workload.is_scheduled() {
-            Params { faults, ..self.params() }
-        } else {
-            Params { faults, tries: None, max_wait: None, ..self.params() }
-        };
-        let run = run.resolve();
+        let run = with_patient_waiters(Params { faults, ..self.params() }).resolve();
         let has_concurrent_work = Run::of(&run).longest_concurrent_work().is_some();
         if has_concurrent_work { Some(run) } else { None }
     }
@@ -377,7 +384,7 @@ impl Scenarios<'_> {
             return None;
         }
 
-        let run = Params { tries: None, max_wait: None, ..self.scenario(Scenario::Hang, SECOND) };
+        let run = with_patient_waiters(self.scenario(Scenario::Hang, SECOND));
         if_violates(run, &[Property::Stuck, Property::MissedJob])
     }
 }

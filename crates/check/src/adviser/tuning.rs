@@ -3,7 +3,7 @@
 
 use locksim_model::{Duration, Setup};
 use locksim_params::library::Relation;
-use locksim_params::{Resolved, schema};
+use locksim_params::{Resolved, ranges, schema};
 
 use super::coverage::awaits_release;
 use super::requirement::is_valid_config;
@@ -120,6 +120,9 @@ impl Tuning {
             if lease_limits_hold(&lock) {
                 edited.hold = covered_hold(&lock);
             }
+            if let Some(delay) = lock_delay_to_step_down(&lock) {
+                edited.lock_delay = Some(delay);
+            }
             if is_configurable(params, &schema::INTERVAL) {
                 edited.interval =
                     interval.map(|interval| interval.min(self.max_interval).min(third));
@@ -182,6 +185,18 @@ impl Tuning {
     }
 }
 
+/// Returns the lock-delay that a leader needs in order to step down by its own timer, if its session ends
+/// with its node's health check and the current delay is too short for that.
+fn lock_delay_to_step_down(lock: &Resolved) -> Option<Duration> {
+    let params = lock.params();
+    let profile = lock.setup().profile();
+    if !params.workload.is_leader() || !params.abort_on_lease_loss || params.deadline.is_some() {
+        return None;
+    }
+    let needed = profile.granted_lease.saturating_sub(profile.node_timeout()?).round_up(SECOND);
+    if needed > profile.lock_delay() { Some(needed.min(*ranges::LOCK_DELAY.end())) } else { None }
+}
+
 /// Returns whether the minimum hold must end within the lease. It need not if the application waits
 /// before it releases the lock, and keeps renewing it meanwhile.
 pub fn lease_limits_hold(lock: &Resolved) -> bool {
@@ -192,14 +207,10 @@ pub fn lease_limits_hold(lock: &Resolved) -> bool {
 ///
 /// At each renewal, ShedLock's `KeepAliveLockProvider` subtracts half the lease from the hold. With
 /// `usingDbTime()`, the release counts the remainder from the acquisition, so the first renewal ends
-/// the hold. The model leaves that out.
+/// the hold.
 pub fn lease_to_hold_ratio(lock: &Resolved) -> u64 {
     let setup = lock.setup();
-    if setup.profile().enforces_min_hold() && setup.has_renewals() && lock.params().db_time {
-        2
-    } else {
-        1
-    }
+    if setup.profile().renewal_ends_min_hold() && setup.has_renewals() { 2 } else { 1 }
 }
 
 /// Returns the part of the minimum hold that the lease covers, if it limits the hold.

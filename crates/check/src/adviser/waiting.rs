@@ -1,14 +1,13 @@
 //! Sizes what does not depend on the lease: a job's minimum hold, and a waiter's attempts.
 
-use locksim_model::limits::{min_hold_ends_before_next_run, runs_once};
+use locksim_model::limits::{acquire_timeout, min_hold_ends_before_next_run, runs_once};
 use locksim_model::{Duration, JobTrigger, ServiceKind};
 use locksim_params::library::Unit;
 use locksim_params::{Resolved, ranges, schema};
 
-use super::requirement::{RequiredValues, Requirement};
+use super::requirement::{Measurement, RequiredValues, Requirement};
 use super::rounding::{DurationGrid, SECOND};
 use super::tuning::lease_to_hold_ratio;
-use crate::query::CheckQuery;
 
 /// Returns `lock` with a minimum hold that suits its job, or with enough attempts for a waiter.
 pub fn with_hold_and_attempts(lock: &Resolved, required: RequiredValues) -> Resolved {
@@ -21,9 +20,36 @@ pub fn with_hold_and_attempts(lock: &Resolved, required: RequiredValues) -> Reso
         }
         Some(_) => *lock,
         // The retries of node-redlock's `using()` count against its lease.
-        None if CheckQuery::of_lock(*params).counts_wait_against_lease() => *lock,
+        None if params.counts_wait_against_lease() => *lock,
         None => with_enough_attempts(lock, required),
     }
+}
+
+/// Returns how soon a waiter can give up, if that is before the takeover that `failover` requires. A client
+/// that makes a single attempt is meant to give up, and the next request takes its place.
+pub fn premature_timeout(failover: &Measurement) -> Option<Duration> {
+    let run = failover.base.setup();
+    let is_in_time = failover.limit.duration.is_within(failover.required?);
+    if !is_in_time || run.workload.kind().repeats() || run.longest_wait().is_zero() {
+        return None;
+    }
+    let timeout = acquire_timeout(run).duration.finite()?;
+    if timeout < failover.limit.duration.finite()? { Some(timeout) } else { None }
+}
+
+/// Returns `lock` with a waiter that keeps trying until the required takeover, if that can be proposed.
+pub fn with_patient_waiter(lock: &Resolved, required: RequiredValues) -> Resolved {
+    let may_give_up = required.failover_time.is_some() && lock.setup().profile().has_bounded_wait();
+    if !may_give_up || lock.params().counts_wait_against_lease() {
+        return *lock;
+    }
+
+    let failover = required.measure(Requirement::FailoverTime, lock);
+    if premature_timeout(&failover).is_none() {
+        return *lock;
+    }
+    let acquire_time = failover.limit.duration.finite();
+    with_enough_attempts(lock, RequiredValues { acquire_time, ..required })
 }
 
 /// Returns `lock` with this minimum hold, and with a lease that does not cut it short.

@@ -7,7 +7,9 @@
 use locksim_params::{Key, Keyword as _, Notice, schema};
 
 use super::{Input, pair_name, retain_pairs};
-use crate::query::{ALLOW_KEY, CheckQuery, KeySet, SYMPTOM_KEY, UNSTATED, keys_in, lock_keys};
+use crate::query::{
+    ALLOW_KEY, CheckQuery, KeySet, SYMPTOM_KEY, UNSTATED, guessed_value, keys_in, lock_keys,
+};
 use crate::reader::FoundLock;
 
 impl Input {
@@ -54,7 +56,7 @@ impl Input {
     #[must_use]
     pub fn confirmed(self, keys: KeySet) -> Input {
         keys.keys().fold(self, |input, key| {
-            let query = input.query.with_value(key, input.query.lock.explicit_value(key));
+            let query = input.query.with_value(key, guessed_value(key, &input.query.lock));
             input.edited(query, Some(key))
         })
     }

@@ -13,16 +13,17 @@ use locksim_model::{
     StorageGuarantee, WorkloadKind,
 };
 use locksim_params::library::syntax::Unmodeled;
-use locksim_params::library::{LibraryId, NoteTopic, SymptomId};
+use locksim_params::library::{LibraryId, SymptomId};
 use locksim_params::schema::{self, KEYS};
 use locksim_params::{
-    Key, Params, PoolMode, Query, RenewalChoice, Resolved, Scenario, StartTimes, ThemeChoice,
-    Value, presets, ranges,
+    Key, Params, PoolMode, Query, Resolved, Scenario, StartTimes, ThemeChoice, Value, presets,
+    ranges,
 };
 use locksim_view::Resource;
 pub use requirements::{PROTECTS_KEY, RequirementKey, Requirements, STORE_KEY, Store};
 pub use setting::{
-    Setting, changed_settings, differs_from_default, has_effect, is_configurable, relevant_settings,
+    Setting, changed_settings, differs_from_default, guessed_value, has_effect, is_configurable,
+    relevant_settings,
 };
 pub use url::{
     ALLOW_KEY, ASSUMED, LONGEST_GAP_KEY, SYMPTOM_KEY, UNKNOWN, UNMODELED_KEY, UNSTATED, keys_in,
@@ -356,14 +357,6 @@ impl CheckQuery {
     /// transaction can cover both.
     pub fn shares_database(&self) -> bool {
         self.requirements.store == Some(Store::Row) && !self.lock.profile().has_lease()
-    }
-
-    /// Returns whether the library's own retries count against the lease. The model assumes that the
-    /// application retries instead.
-    pub fn counts_wait_against_lease(&self) -> bool {
-        self.lock.notes_on(NoteTopic::LongWait).next().is_some()
-            && self.lock.renewal() != RenewalChoice::Off
-            && !self.lock.workload.repeats()
     }
 
     /// Returns the resource that the diagrams show: the one that the user has stated, or else what

@@ -3,7 +3,7 @@
 use locksim_model::{Duration, ServiceKind};
 use locksim_params::library::Field;
 use locksim_params::schema::{self, name};
-use locksim_params::{KEYS, Key, Params, Value, ValueKind};
+use locksim_params::{DEPLOYMENT_KEYS, KEYS, Key, Params, Value, ValueKind};
 
 use super::{default_lock, lock_keys};
 
@@ -87,6 +87,17 @@ pub fn differs_from_default(lock: &Params, key: &Key) -> bool {
     default_lock(lock.library, lock.service).get(key) != lock.get(key)
 }
 
+/// Returns the value with which a check counts on the setting `key`, if that is a guess.
+pub fn guessed_value(key: &Key, lock: &Params) -> Value {
+    match key.name {
+        name::STANDBY if lock.deployment.has_standby.is_none() => Value::Keyword("on"),
+        name::TICK => Value::Duration(lock.tick_time()),
+        name::SCHEDULED_JOBS => Value::Number(lock.deployment.scheduled_jobs.unwrap_or(1)),
+        name::ABORT if lock.library.is_none() && lock.workload.is_leader() => Value::Switch(true),
+        _ => lock.explicit_value(key),
+    }
+}
+
 /// Returns whether the user can configure the parameter `key` for this lock. The form shows these
 /// parameters first, and the adviser proposes changes only to them.
 pub fn is_configurable(lock: &Params, key: &Key) -> bool {
@@ -95,7 +106,9 @@ pub fn is_configurable(lock: &Params, key: &Key) -> bool {
         // Any application can wait before releasing the lock.
         name::HOLD => lock.workload.is_scheduled() && lock.library_field(&schema::ONCE).is_none(),
         name::ABORT | name::DEADLINE => is_bare && lock.workload.is_leader(),
+        _ if DEPLOYMENT_KEYS.contains(&key) => true,
         name::LEASE
+        | name::NODE_CHECK
         | name::RENEW
         | name::INTERVAL
         | name::ONCE
@@ -117,6 +130,7 @@ pub fn has_effect(lock: &Params, key: &Key) -> bool {
     let values = match key.kind {
         // A pool cannot break a transaction's lock, but that is worth checking too.
         _ if key == &schema::POOL => return (key.is_relevant)(lock),
+        _ if DEPLOYMENT_KEYS.contains(&key) => return (key.is_relevant)(lock),
         ValueKind::Switch => vec![Value::Switch(false), Value::Switch(true)],
         ValueKind::Choice(keywords) => keywords.iter().map(|word| Value::Keyword(word)).collect(),
         _ => return (key.is_relevant)(lock),

@@ -168,9 +168,19 @@ impl Reading {
 
     /// Returns the reading of an option whose value is unknown, without a remark.
     pub(super) fn unknown(option: &OptionSyntax, line: usize, span: Range<usize>) -> Reading {
+        Reading::named(option.name, option.key, line, span)
+    }
+
+    /// Returns the reading of the option `name`, without a value or a remark.
+    pub(crate) fn named(
+        name: &'static str,
+        key: Option<&'static Key>,
+        line: usize,
+        span: Range<usize>,
+    ) -> Reading {
         Reading {
-            name: option.name,
-            key: option.key,
+            name,
+            key,
             value: None,
             is_flag_default: false,
             fallback: None,
@@ -227,7 +237,7 @@ impl FoundLock {
         let has_time_limit = value_in(stated, &schema::MAX_WAIT).is_some_and(|wait| wait != "auto");
         if !is_job {
             features = features.without(Unmodeled::NoRelease);
-        } else if self.waits_forever && !has_time_limit {
+        } else if self.waits_forever && !has_time_limit && !self.kind.reads(&schema::MAX_WAIT) {
             features = features.with([Unmodeled::BlockingJob]);
         }
         if let Some(pair) = features.pair(UNMODELED_KEY) {

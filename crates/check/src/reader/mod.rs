@@ -15,6 +15,7 @@
 
 mod comment;
 mod constants;
+mod deployment;
 mod document;
 mod edit;
 mod evaluate;
@@ -28,6 +29,7 @@ mod source;
 mod values;
 
 pub use comment::{COMMENT_MARKER, has_comment};
+pub(crate) use deployment::{DeploymentFact, Precedence, deployment_facts};
 pub use document::{
     Document, MAX_TEXT_LEN, ReadError, StrayComment, StrayReason, has_lock, has_name, read,
 };

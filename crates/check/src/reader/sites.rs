@@ -406,12 +406,18 @@ fn find_site(source: &Source, option: &'static OptionSyntax, site: Site) -> Vec<
     let presence = |call: Call| at(call.tokens.start..call.tokens.start + 1, 0..0);
     match site {
         Site::Named(name) => entries_named(name).collect(),
+        Site::TopLevel(name) => entries_named(name)
+            .filter(|entry| source.parent_key(entry.tokens.start).is_none())
+            .collect(),
         Site::Entry { name, parents } => {
-            let is_certain =
-                |key| source.parent_key(key).is_none_or(|parent| parents.contains(&parent));
-            entries_named(name)
-                .map(|entry| Occurrence { is_certain: is_certain(entry.tokens.start), ..entry })
-                .collect()
+            let nested = |entry: Occurrence| {
+                let parent = source.parent_key(entry.tokens.start)?;
+                Some(Occurrence {
+                    is_certain: parents.is_empty() || parents.contains(&parent),
+                    ..entry
+                })
+            };
+            entries_named(name).filter_map(nested).collect()
         }
         Site::Argument(call) => {
             find_site(source, option, Site::Positional { call, index: 0, count: None })
@@ -465,10 +471,27 @@ fn find_site(source: &Source, option: &'static OptionSyntax, site: Site) -> Vec<
             let has_evidence = arguments.any(|argument| argument.ends_with(without));
             if has_evidence { None } else { Some(presence(call)) }
         }),
+        Site::CallWithResultOf { call, origins } => in_calls(call, &|call| {
+            if is_result_of(source, call.arguments.first()?, origins) {
+                Some(presence(call))
+            } else {
+                None
+            }
+        }),
         Site::EmptyCall(call) => in_calls(call, &|call| {
             if call.arguments.is_empty() { Some(presence(call)) } else { None }
         }),
     }
+}
+
+/// Returns whether `argument` is a variable that is assigned as in `ctx, cancel := origin(…)`.
+fn is_result_of(source: &Source, argument: &Tokens, origins: &[&str]) -> bool {
+    let mut uses = source.occurrences(source.slice(argument)).iter().take(MAX_CALLS / 10);
+    uses.any(|&at| {
+        let is_assigned = source.at(at + 1) == "," && matches!(source.at(at + 3), "=" | ":=");
+        is_assigned
+            && origins.iter().any(|origin| source.compact(source.line_around(at)).contains(origin))
+    })
 }
 
 /// Returns the place where the argument `object` sets `option`, or may set it out of sight.

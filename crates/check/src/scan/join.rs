@@ -3,6 +3,7 @@
 use std::cmp::Reverse;
 use std::ops::Range;
 
+use super::facts::add_deployment_facts;
 use super::sources::{Message, SourceFile};
 use crate::input::Input;
 use crate::query::{CheckQuery, keys_in};
@@ -52,7 +53,7 @@ pub(super) fn join_parts(files: &mut [SourceFile]) -> Vec<Message> {
         let is_rival =
             |other: &&SourceFile| !other.shared_options.is_empty() && other.name != entry.file.name;
         let mut rivals: Vec<&SourceFile> = files.iter().filter(is_rival).collect();
-        rivals.sort_by_cached_key(|other| Reverse(entry.closeness(other)));
+        rivals.sort_by_cached_key(|other| Reverse(entry.file.closeness(other)));
         for other in rivals {
             for option in &other.shared_options {
                 lock.contest(option, &other.name);
@@ -65,6 +66,7 @@ pub(super) fn join_parts(files: &mut [SourceFile]) -> Vec<Message> {
     for (file, locks) in files.iter_mut().zip(joined) {
         file.document.locks = locks;
     }
+    add_deployment_facts(files);
     messages
 }
 
@@ -81,12 +83,6 @@ fn have_rival_comments(sources: &[Entry]) -> bool {
 impl<'a> Entry<'a> {
     fn all_in(file: &'a SourceFile) -> impl Iterator<Item = Entry<'a>> {
         file.document.locks.iter().map(move |lock| Entry { file, lock })
-    }
-
-    /// Returns the number of folders that the entry's path has in common with that of `other`.
-    fn closeness(self, other: &SourceFile) -> usize {
-        let [own, others] = [self.file, other].map(|file| file.path.iter().flatten());
-        own.zip(others).take_while(|(own, other)| own == other).count()
     }
 
     /// Returns whether `other` may have the settings that this entry leaves out.
@@ -120,8 +116,8 @@ impl<'a> Entry<'a> {
     /// Returns the nearest of the entries from which this one may inherit.
     fn sources(self, all: &[Entry<'a>]) -> Vec<Entry<'a>> {
         let candidates = all.iter().copied().filter(|other| self.may_inherit_from(*other));
-        let nearest = candidates.clone().map(|source| self.closeness(source.file)).max();
-        candidates.filter(|source| Some(self.closeness(source.file)) == nearest).collect()
+        let nearest = candidates.clone().map(|source| self.file.closeness(source.file)).max();
+        candidates.filter(|source| Some(self.file.closeness(source.file)) == nearest).collect()
     }
 
     /// Returns whether other entries cover everything that this one says.

@@ -3,16 +3,17 @@
 //! This is `locksim check` without its input and output: the caller reads the files and prints the
 //! [`ScanResult`].
 
+mod facts;
 mod join;
 mod sources;
 
 use locksim_params::library::LibrarySpec;
 use locksim_params::{Key, Notice, schema};
-pub use sources::{Message, SourceFile, Sources};
+pub use sources::{Message, Project, SourceFile, Sources};
 
 use crate::adviser::{Assessment, LockStatus, WarningPolicy, assess_with_provenance};
 use crate::input::Input;
-use crate::query::{ALLOW_KEY, CheckQuery, Requirements, keys_in, value_in};
+use crate::query::{ALLOW_KEY, CheckQuery, Requirements, guessed_value, keys_in, value_in};
 use crate::reader::{Document, FoundLock, OtherLock, ReadError, StrayComment};
 use crate::symptoms::symptom_info;
 use crate::text::Report;
@@ -110,7 +111,7 @@ impl CheckedLock<'_> {
     /// Returns the `key=value` pairs that would confirm the guesses on which the lock's pass depends.
     pub fn confirmations(&self) -> Vec<String> {
         let lock = &self.input.query.lock;
-        let pair = |key: &Key| [key.name, "=", &key.kind.print(lock.explicit_value(key))].concat();
+        let pair = |key: &Key| [key.name, "=", &key.kind.print(guessed_value(key, lock))].concat();
         self.report.unconfirmed.keys().map(pair).collect()
     }
 }

@@ -3,7 +3,10 @@
 use std::fmt;
 use std::path::PathBuf;
 
-use crate::reader::{COMMENT_MARKER, Document, ReadError, SharedOption, read, shared_options};
+use crate::reader::{
+    COMMENT_MARKER, DeploymentFact, Document, ReadError, SharedOption, deployment_facts, read,
+    shared_options,
+};
 
 /// A message about the input of a scan, as opposed to a finding about a lock.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -35,6 +38,15 @@ pub struct Sources {
     pub messages: Vec<Message>,
 }
 
+/// The folder of an application.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Project {
+    /// The folder with its build file, or else the one that is scanned.
+    pub root: PathBuf,
+    /// Whether the scan covers all of that folder.
+    pub is_whole: bool,
+}
+
 /// A text and the locks in it.
 pub struct SourceFile {
     /// The name by which messages refer to the text.
@@ -47,6 +59,10 @@ pub struct SourceFile {
     pub document: Document,
     /// The options that may apply to the locks of other files.
     pub(super) shared_options: Vec<SharedOption>,
+    /// What the text shows about the deployment.
+    pub(super) facts: Vec<DeploymentFact>,
+    /// The application to which the file belongs, if it was found in a directory.
+    pub project: Option<Project>,
 }
 
 impl SourceFile {
@@ -56,18 +72,38 @@ impl SourceFile {
     ///
     /// Fails if the text is too long or has too many locks.
     pub fn read(name: &str, own_path: &str, text: &str) -> Result<SourceFile, ReadError> {
+        let document = read(text)?;
         Ok(SourceFile {
+            document,
+            shared_options: shared_options(text, own_path),
+            ..SourceFile::read_deployment(name, own_path, text)
+        })
+    }
+
+    /// Finds only the facts about the deployment in `text`, which is of a kind that has no locks.
+    pub fn read_deployment(name: &str, own_path: &str, text: &str) -> SourceFile {
+        SourceFile {
             name: name.into(),
             path: None,
-            document: read(text)?,
-            shared_options: shared_options(text, own_path),
             text: text.into(),
-        })
+            document: Document::default(),
+            shared_options: Vec::new(),
+            facts: deployment_facts(text, own_path),
+            project: None,
+        }
+    }
+
+    /// Returns the number of leading components that the file's path has in common with that of `other`.
+    pub(super) fn closeness(&self, other: &SourceFile) -> usize {
+        let [own, others] = [self, other].map(|file| file.path.iter().flatten());
+        own.zip(others).take_while(|(own, other)| own == other).count()
     }
 
     /// Returns whether the file has anything that a scan uses.
     pub fn is_relevant(&self) -> bool {
-        self.document != Document::default() || !self.shared_options.is_empty()
+        self.document != Document::default()
+            || !self.shared_options.is_empty()
+            || !self.facts.is_empty()
     }
 
     /// Removes the calls that may not be locks, and returns a notice for each. A text that was piped

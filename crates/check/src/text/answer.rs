@@ -1,13 +1,13 @@
 //! The short answer: where a lock breaks, which requirements it meets, and what was not checked.
 
-use locksim_analysis::assumption::Assumption;
+use locksim_analysis::bounds::BoundCause;
 use locksim_model::limits::LimitValue;
 use locksim_model::{ClientId, Duration, FaultKind, JobTrigger, OutageMode, Setup, WorkloadKind};
 use locksim_params::library::syntax::Unmodeled;
 use locksim_params::library::{LibraryId, SymptomId};
 use locksim_params::{Keyword, ranges, schema};
 use locksim_view::Resource;
-use locksim_view::text::limits::format_exact_nowrap;
+use locksim_view::text::limits::{describe_bound, format_exact_nowrap};
 use locksim_view::text::{backend_name, capitalize, format_approx, join_with_and};
 
 use super::changes::setting_name;
@@ -16,7 +16,7 @@ use super::table::rounded_limit;
 use super::tradeoffs::describe_lost_runs;
 use super::{LinkedText, Unchecked};
 use crate::adviser::{
-    Evaluation, FindingId, LockStatus, Requirement, RequirementStatus, UncheckedReason,
+    Evaluation, FindingId, LockStatus, Measurement, Requirement, RequirementStatus, UncheckedReason,
 };
 use crate::query::{CheckQuery, RequirementKey, Setting};
 
@@ -24,10 +24,7 @@ use crate::query::{CheckQuery, RequirementKey, Setting};
 pub fn limits(evaluation: &Evaluation) -> Vec<LinkedText> {
     let query = &evaluation.query;
     let sentences: Vec<LinkedText> =
-        [exclusion_limit(evaluation), failover_limit(evaluation), overlap_limit(evaluation)]
-            .into_iter()
-            .flatten()
-            .collect();
+        [exclusion_limit(evaluation), failover_limit(evaluation)].into_iter().flatten().collect();
     if !sentences.is_empty() {
         return sentences;
     }
@@ -85,7 +82,7 @@ fn exclusion_limit(evaluation: &Evaluation) -> Option<LinkedText> {
         }
     };
     Some(LinkedText {
-        text,
+        text: with_bound(text, evaluation.measurement(requirement)?),
         query: evaluation.breaking_run(requirement).map(|run| run.print_minimal()),
     })
 }
@@ -96,7 +93,7 @@ fn expires_between_runs(query: &CheckQuery) -> bool {
     let lock = &query.lock;
     run.setup().workload.trigger() == Some(JobTrigger::Cron)
         && run.setup().granted_lease() < lock.every
-        && lock.max_wait < Some(lock.lease)
+        && run.setup().longest_wait() < lock.lease
         && !lock.once
         && !query.unmodeled.contains(Unmodeled::BlockingJob)
 }
@@ -107,11 +104,17 @@ fn failover_limit(evaluation: &Evaluation) -> Option<LinkedText> {
     if evaluation.problems().any(|finding| finding.requirement == Some(Requirement::FailoverTime)) {
         return None;
     }
+    let bound = failover.bound.map(|bound| bound.cause);
     let time = match failover.limit.duration {
-        LimitValue::Finite(_) => format!(
-            "for up to {}",
-            format_exact_nowrap(rounded_limit(Requirement::FailoverTime, failover)?)
-        ),
+        LimitValue::Finite(_) => {
+            let time = format_exact_nowrap(rounded_limit(Requirement::FailoverTime, failover)?);
+            if bound == Some(BoundCause::PodReplacement) {
+                format!("for {time} or more")
+            } else {
+                format!("for up to {time}")
+            }
+        }
+        LimitValue::Unbounded if bound.is_some() => "until someone promotes a replica".into(),
         LimitValue::Unbounded => "until someone releases the lock".into(),
         LimitValue::Impossible | LimitValue::Unknown => return None,
     };
@@ -126,19 +129,23 @@ fn failover_limit(evaluation: &Evaluation) -> Option<LinkedText> {
             None => format!("{cause}, the job does not run {time}."),
         },
         WorkloadKind::Leader => format!("{cause}, there is no leader {time}."),
+        WorkloadKind::Update if failover.base.setup().longest_wait().is_zero() => {
+            format!("{cause}, every attempt to acquire the lock fails {time}.")
+        }
         WorkloadKind::Update => format!("{cause}, others are blocked {time}."),
     };
-    Some(LinkedText { text, query: failover.witness().map(|run| run.print_minimal()) })
+    Some(LinkedText {
+        text: with_bound(text, failover),
+        query: failover.witness().map(|run| run.print_minimal()),
+    })
 }
 
-/// Says that only the application prevents split brain, if the library does not.
-fn overlap_limit(evaluation: &Evaluation) -> Option<LinkedText> {
-    let is_conditional = evaluation.limit(Requirement::Partition)?.is_zero()
-        && evaluation.assumptions(Requirement::Partition).contains(&Assumption::OwnLeaseTimer);
-    if !is_conditional {
-        return None;
+/// Returns the sentence `text` about a limit, followed by what bounds that limit if anything does.
+fn with_bound(text: String, measurement: &Measurement) -> String {
+    match measurement.bound {
+        Some(bound) => format!("{text} {}", describe_bound(bound, &measurement.base)),
+        None => text,
     }
-    Some(LinkedText { text: "A partition causes no split brain.".into(), query: None })
 }
 
 /// Returns whether the short answer covers `requirement`.
@@ -277,12 +284,16 @@ fn unchecked_entry(
 
     let key = match reason {
         UncheckedReason::UnknownSetting(key) => Some(key.name.into()),
+        UncheckedReason::UnknownCache => Some(schema::CACHE.name.into()),
         UncheckedReason::UnknownWork => Some(Requirement::Work.keyword().into()),
         UncheckedReason::Unmodeled(_)
         | UncheckedReason::NotApplicable
         | UncheckedReason::TimerAlignment
         | UncheckedReason::PeriodKeyExpiry
-        | UncheckedReason::RenewalEndsHold
+        | UncheckedReason::LocalCache
+        | UncheckedReason::BusyScheduler
+        | UncheckedReason::AttemptTimeout
+        | UncheckedReason::PodReplacement
         | UncheckedReason::InvalidSettings
         | UncheckedReason::UnknownLimit => None,
     };
@@ -331,18 +342,23 @@ fn subject(query: &CheckQuery, requirement: Requirement) -> String {
 pub fn describe_reason(reason: UncheckedReason, query: &CheckQuery) -> String {
     match reason {
         UncheckedReason::UnknownSetting(key) if key == &schema::RENEW => "it is unknown whether the lock is renewed",
+        UncheckedReason::UnknownSetting(key) if key == &schema::STANDBY => "it is unknown whether a standby may take over",
         UncheckedReason::UnknownSetting(key) if key == &schema::WORKLOAD => "it is unknown what the lock is used for",
         UncheckedReason::UnknownSetting(key) => return format!("{} is unknown", setting_name(&Setting::of(key, &query.lock))),
         UncheckedReason::UnknownWork => "the result depends on how long the work takes",
         UncheckedReason::TimerAlignment => "the job recovers in time if the timers of all instances stay close together, but not if they drift apart",
         UncheckedReason::PeriodKeyExpiry => "the lock of onOneServer() expires after an hour, which is not modeled",
-        UncheckedReason::RenewalEndsHold => "with usingDbTime(), the renewal after half of lockAtMostFor ends lockAtLeastFor, which is not modeled",
+        UncheckedReason::BusyScheduler => "there are more scheduled methods than scheduler threads (spring.task.scheduling.pool.size), so another job’s run can delay this one. If you have more threads, state them with scheduler-threads",
+        UncheckedReason::UnknownCache => "the lock excludes other servers only if they share its cache (cache=shared), which the default store does not",
+        UncheckedReason::AttemptTimeout => "a round trip takes more than the 5% of the expiry that redsync allows an attempt, so no attempt may succeed",
+        UncheckedReason::LocalCache => "no other server sees the lock",
+        UncheckedReason::PodReplacement => "there is no standby, and it is unknown how long the pod that replaces the leader takes to start",
         UncheckedReason::InvalidSettings => "the library rejects these settings",
         UncheckedReason::UnknownLimit => "the model cannot determine the limit for these settings",
         UncheckedReason::NotApplicable => match query.lock.workload {
             WorkloadKind::Leader => "that does not apply to a leader",
-            WorkloadKind::Cron if query.lock.schedule == JobTrigger::Cron => "a job does not wait for its lock",
-            WorkloadKind::Cron => "each instance of this job has its own timer, and makes one attempt",
+            WorkloadKind::Cron if query.lock.schedule == JobTrigger::Cron => "a job should not wait for its lock",
+            WorkloadKind::Cron => "each instance of this job has its own timer",
             WorkloadKind::Update => "we know of no schedule or time limit for this lock",
         },
         UncheckedReason::Unmodeled(feature) => match feature {
@@ -356,6 +372,8 @@ pub fn describe_reason(reason: UncheckedReason, query: &CheckQuery) -> String {
             Unmodeled::Succession => "the model does not choose the next holder as a fair lock, a spin lock or a coordinated election does",
             Unmodeled::SessionStore => "only Patroni on etcd is modeled, and ZooKeeper caps ttl at its maxSessionTimeout (40 s by default)",
             Unmodeled::OtherDcs => "only Patroni on etcd is modeled",
+            Unmodeled::EtcdV2 => "the section etcd selects API v2, whose keys expire by the server’s wall clock. Switch to etcd3, which is modeled",
+            Unmodeled::IgnoredSetting => "a setting is ignored",
             Unmodeled::Failsafe => "failsafe_mode is not modeled",
             Unmodeled::NoRelease => "the text does not show whether the job releases its lock",
             Unmodeled::BlockingJob => "the job waits for its lock without a time limit, so every instance runs it in turn",
@@ -406,6 +424,9 @@ fn describe_first_fault(setup: &Setup) -> String {
     let client = fault.target.client().unwrap_or(ClientId::A);
     let duration = format_approx(fault.duration());
     match fault.kind {
+        FaultKind::Pause if setup.faults.iter().any(|other| other.kind == FaultKind::Partition) => {
+            format!("The whole host of client {client} pauses for {duration}.")
+        }
         FaultKind::Pause => format!("Client {client} pauses for {duration}."),
         FaultKind::Crash => format!("Client {client} crashes while holding the lock."),
         FaultKind::Partition => format!("Client {client} is partitioned from the lock service."),

@@ -23,6 +23,19 @@ pub fn setting_name(setting: &Setting) -> String {
         Some(generic) if setting.field.is_none() => format!("the {generic}"),
         _ if setting.key == &schema::REQUEST_RETRIES => "the number of resends".into(),
         _ if setting.key == &schema::RENEW_RETRY => "retries of a failed renewal".into(),
+        _ if setting.key == &schema::STANDBY => "whether a standby runs on another node".into(),
+        _ if setting.key == &schema::SCHEDULED_JOBS => "the number of scheduled methods".into(),
+        _ if setting.key == &schema::SCHEDULER_THREADS => "the number of scheduler threads".into(),
+        _ if setting.key == &schema::TRIES && setting.field.is_none() => {
+            "the number of attempts".into()
+        }
+        _ if setting.key == &schema::CACHE => "the cache store".into(),
+        _ if setting.key == &schema::QUERY_CHECK => "client_connection_check_interval".into(),
+        _ if setting.key == &schema::USER_TIMEOUT => "tcp_user_timeout".into(),
+        _ if setting.key == &schema::USING => "the use of using()".into(),
+        _ if setting.key == &schema::ABORT && setting.field.is_none() => {
+            "whether your code stops when its lease expires".into()
+        }
         _ => setting.name().into(),
     }
 }
@@ -52,10 +65,10 @@ pub fn duration_name(key: &Key, service: ServiceKind) -> Option<&'static str> {
 /// fix if there is any.
 pub fn remedy_title(key: &Key, lock: &Params) -> String {
     let value = key.kind.print((key.get)(&(*lock).into()));
-    let change = [(key, value.as_str())];
-    let remedy = lock
-        .library()
-        .and_then(|library| library.guide().remedies.iter().find(|remedy| remedy.change == change));
+    let change = (key, value.as_str());
+    let remedy = lock.library().and_then(|library| {
+        library.guide().remedies.iter().find(|remedy| remedy.change.first() == Some(&change))
+    });
     match remedy {
         Some(remedy) => remedy.name.into(),
         None => capitalize(&describe_change(key, lock)),
@@ -68,11 +81,21 @@ pub fn describe_change(key: &Key, lock: &Params) -> String {
         name::RENEW if lock.renewal() == RenewalChoice::Off => "stop renewing the lease",
         name::RENEW => "renew the lease while working",
         name::ABORT if lock.library_field(key).is_some() => "stop the work on SUSPENDED",
+        name::ABORT if lock.workload.is_leader() && lock.needs_own_lease_timer() => {
+            "step down on a timer of your own, when no renewal has succeeded for a lease"
+        }
         name::ABORT if lock.workload.is_leader() => {
             "step down as soon as the connection is lost or the local lease deadline passes"
         }
         name::ABORT => "abort at the local lease deadline",
         name::POOL => "hold the lock on a dedicated connection",
+        name::STANDBY if lock.service == ServiceKind::Kubernetes => {
+            "run a second replica on another node"
+        }
+        name::STANDBY => "resume automatic failover (patronictl resume)",
+        name::CACHE => "keep the locks in a cache that all servers share, such as Redis",
+        name::NODE_CHECK => "create the session without the serfHealth check",
+        name::USING => "retry around using(), and not within it",
         name::DB_TIME => "use the database’s clock",
         name::ONCE => "acquire the lock only once per period",
         name::UNLOCK => "release the lock after the commit",

@@ -1,15 +1,15 @@
-//! What the numbers in a report rely on. Only this module states an `Assumption`, and each once.
+//! What the numbers in a report rely on. Only this module states a `Condition`, and each once.
 
-use locksim_analysis::assumption::Assumption;
-use locksim_params::{Key, schema};
-use locksim_view::text::assumption::assumed_clause;
+use locksim_params::library::{ALIGNED_TIMERS, Condition};
+use locksim_params::{DEPLOYMENT_KEYS, Key, schema};
 use locksim_view::text::join_with_and;
+use locksim_view::text::limits::describe_deployment;
 use serde::{Deserialize, Serialize};
 
 use super::answer::{is_prominent, requirement_name};
 use super::changes::setting_name;
 use super::form::format_setting_for_prose;
-use crate::adviser::{Assessment, Evaluation, Requirement};
+use crate::adviser::{Assessment, Evaluation, FindingId, Requirement, UncheckedReason};
 use crate::input::Input;
 use crate::query::Setting;
 use crate::reader::Reading;
@@ -33,8 +33,12 @@ impl Conditions {
 
     /// Names the other files from which `input` has a setting or a provider, if there are any.
     pub(super) fn add_inherited(&mut self, input: &Input) {
-        let mut read = input.given().keys().filter(|key| !input.stated.contains(key));
-        let file = read.find_map(|key| input.reading(key)?.file.as_ref());
+        let read = input.given().keys().filter(|key| !input.stated.contains(key));
+        let is_fact = |key: &&Key| {
+            DEPLOYMENT_KEYS.contains(key) || [&schema::TICK, &schema::MAX_SESSION].contains(key)
+        };
+        let file =
+            read.filter(|key| !is_fact(key)).find_map(|key| input.reading(key)?.file.as_ref());
         self.answer.extend(
             file.map(|file| {
                 format!("This assumes that the defaults in {file} apply to this lock.")
@@ -58,8 +62,7 @@ impl Conditions {
 
         let is_in_answer = |requirement| {
             if requirement == Requirement::Partition {
-                current.assumptions(requirement).contains(&Assumption::OwnLeaseTimer)
-                    || current.problems().any(|finding| finding.requirement == Some(requirement))
+                current.problems().any(|finding| finding.requirement == Some(requirement))
             } else {
                 is_prominent(current, requirement)
             }
@@ -74,6 +77,7 @@ impl Conditions {
         let mut stated = Vec::new();
         let mut state = |evaluation, conditions| new_sentences(evaluation, conditions, &mut stated);
         let mut answer = Vec::from_iter(assumed_settings(current));
+        answer.extend(deployment(current));
         answer.extend(state(current, prominent_conditions(current, &is_in_answer)));
         let fix = state(fixed, prominent_conditions(fixed, &is_in_fix));
         let table = [current, fixed].map(|lock| state(lock, all_conditions(lock))).concat();
@@ -81,40 +85,51 @@ impl Conditions {
     }
 }
 
+/// Says for which deployment the limits of the answer hold, unless the report asks about that anyway.
+fn deployment(evaluation: &Evaluation) -> Option<String> {
+    let is_asked = evaluation.unconfirmed().contains(&schema::STANDBY)
+        || evaluation.finding(FindingId::LocalCache).is_some()
+        || evaluation.skipped.iter().any(|entry| entry.1 == UncheckedReason::UnknownCache);
+    if is_asked {
+        return None;
+    }
+    let mut shown =
+        evaluation.measurements.iter().filter(|entry| is_prominent(evaluation, entry.0));
+    shown.find_map(|(requirement, measured)| {
+        describe_deployment(&measured.base, requirement.limit_kind()?)
+    })
+}
+
 /// Returns the conditions that a report states outside its table, for the limits that are shown there.
 fn prominent_conditions(
     evaluation: &Evaluation,
     is_shown: &dyn Fn(Requirement) -> bool,
-) -> Vec<Assumption> {
+) -> Vec<&'static Condition> {
     let mut conditions = Vec::new();
     for &limit in Requirement::ALL.iter().filter(|limit| is_shown(**limit)) {
-        let is_worth_a_line = |assumption: &Assumption| match assumption {
-            Assumption::Condition(own) => evaluation.is_stated(limit) || !own.needs_requirement(),
-            _ => true,
-        };
-        conditions.extend(evaluation.assumptions(limit).into_iter().filter(is_worth_a_line));
+        let is_worth_a_line =
+            |condition: &&Condition| evaluation.is_stated(limit) || !condition.needs_requirement;
+        conditions.extend(evaluation.conditions(limit).into_iter().filter(is_worth_a_line));
     }
     if evaluation.runs_lost_by_crash().is_some() && !evaluation.is_stated(Requirement::Skew) {
-        conditions.push(Assumption::AlignedTimers);
-        conditions.extend(evaluation.assumptions(Requirement::Skew));
+        conditions.push(&ALIGNED_TIMERS);
     }
     conditions
 }
 
-fn all_conditions(evaluation: &Evaluation) -> Vec<Assumption> {
-    Requirement::ALL.iter().flat_map(|limit| evaluation.assumptions(*limit)).collect()
+fn all_conditions(evaluation: &Evaluation) -> Vec<&'static Condition> {
+    Requirement::ALL.iter().flat_map(|limit| evaluation.conditions(*limit)).collect()
 }
 
 /// Words those of `conditions` that have not been `stated`, and adds them.
 fn new_sentences(
     evaluation: &Evaluation,
-    conditions: Vec<Assumption>,
-    stated: &mut Vec<Assumption>,
+    conditions: Vec<&'static Condition>,
+    stated: &mut Vec<&'static Condition>,
 ) -> Vec<String> {
     let mut sentences = Vec::new();
     for condition in conditions {
-        let relies_on_it =
-            |limit: &Requirement| evaluation.assumptions(*limit).contains(&condition);
+        let relies_on_it = |limit: &Requirement| evaluation.conditions(*limit).contains(&condition);
         let limits: Vec<Requirement> =
             Requirement::ALL.iter().copied().filter(relies_on_it).collect();
         let subject = match limits[..] {
@@ -123,7 +138,7 @@ fn new_sentences(
         };
         if !stated.contains(&condition) {
             stated.push(condition);
-            sentences.push(format!("{subject} assumes that {}.", assumed_clause(condition)));
+            sentences.push(format!("{subject} assumes that {}.", condition.clause));
         }
     }
     sentences
@@ -144,7 +159,7 @@ fn assumed_settings(evaluation: &Evaluation) -> Option<String> {
         let setting = Setting::of(key, lock);
         let value = format_setting_for_prose(&setting, lock);
         if key == &schema::ABORT {
-            format!("the work stops on {value}")
+            "no listener stops the work".into()
         } else {
             format!("{} is the default ({value})", setting_name(&setting))
         }

@@ -129,8 +129,13 @@ pub fn describe_lock(lock: &FoundLock) -> String {
 
 /// Returns the lines of `text` that create or configure `lock`, in order.
 pub fn excerpt(text: &str, lock: &FoundLock) -> Vec<ExcerptLine> {
-    let mut numbers: Vec<usize> =
-        lock.readings.iter().map(|reading| reading.line).chain([lock.line]).collect();
+    let mut numbers: Vec<usize> = lock
+        .readings
+        .iter()
+        .filter(|reading| reading.file.is_none())
+        .map(|reading| reading.line)
+        .chain([lock.line])
+        .collect();
     numbers.sort_unstable();
     numbers.dedup();
     numbers.into_iter().filter_map(|number| excerpt_line(text, lock, number)).collect()
@@ -141,7 +146,9 @@ pub fn excerpt(text: &str, lock: &FoundLock) -> Vec<ExcerptLine> {
 fn excerpt_line(text: &str, lock: &FoundLock, number: usize) -> Option<ExcerptLine> {
     let mut spans = Vec::new();
     let mut remarks = Vec::new();
-    for reading in lock.readings.iter().filter(|reading| reading.line == number) {
+    for reading in
+        lock.readings.iter().filter(|reading| reading.line == number && reading.file.is_none())
+    {
         let mark = if reading.value.is_some() { Mark::Read } else { Mark::Unknown };
         spans.push((reading.span.clone(), Some(mark)));
         remarks.push(describe_reading(reading, lock));

@@ -1,22 +1,25 @@
 //! The wording of each finding.
 
+use locksim_analysis::bounds::BoundCause;
 use locksim_model::limits::LimitValue;
 use locksim_model::protocol::Protocol;
 use locksim_model::{Duration, JobTrigger, OutageMode, Setup, StorageCheckKind};
 use locksim_params::library::NoteTopic;
 use locksim_params::library::syntax::Unmodeled;
-use locksim_params::{Keyword, Params, Resolved, ranges, schema};
+use locksim_params::{CacheScope, Keyword, Params, Resolved, ranges, schema};
 use locksim_view::Resource;
 use locksim_view::text::library::{child_process_caveat, renewer_name, validation_error};
 use locksim_view::text::limits::{
-    describe_outage_forms, format_exact_nowrap, outage_condition, round_down, round_up,
+    describe_bound, describe_outage_forms, format_exact_nowrap, outage_condition, round_down,
+    round_up,
 };
 use locksim_view::text::{backend_name, capitalize, service_text};
 use serde::{Deserialize, Serialize};
 
 use super::changes::{describe_values, setting_name};
 use crate::adviser::{
-    Evaluation, Finding, FindingId, JobWait, Measurement, Requirement, Severity, effective_settings,
+    Evaluation, Finding, FindingId, JobWait, Measurement, Requirement, Severity,
+    effective_settings, premature_timeout,
 };
 use crate::input::Input;
 use crate::query::{CheckQuery, KeywordSet, Setting, changed_settings};
@@ -153,9 +156,16 @@ fn failover_sum(run: &Resolved, total: Duration) -> String {
             );
         }
     }
-    add(1, profile.lock_delay(), "lock-delay");
+    let delay = if run.params().lock_delay == Some(Duration::ZERO) {
+        "lock-delay, because the Go client sends no value below 1\u{a0}ms"
+    } else {
+        "lock-delay"
+    };
+    add(1, profile.lock_delay(), delay);
     let period = run.setup().workload.period();
-    add(1, period.unwrap_or_default(), "until the next run is due");
+    if !run.setup().jobs_wait_forever() || period > Some(profile.granted_lease) {
+        add(1, period.unwrap_or_default(), "until the next run is due");
+    }
     let remainder =
         if period.is_some() { "latency and rounding" } else { "detection and rounding" };
     add(1, Duration::FOREVER, remainder);
@@ -251,7 +261,10 @@ impl Context<'_> {
             FindingId::SkewNotTolerated => self.late_start(),
             FindingId::PauseNotTolerated => self.not_tolerated(Requirement::Pause),
             FindingId::OutageNotTolerated => self.not_tolerated(Requirement::Outage),
-            FindingId::FailoverTooSlow | FindingId::SlowFailover => self.slow_failover(),
+            FindingId::FailoverTooSlow => {
+                self.missing_successor().unwrap_or_else(|| self.slow_failover())
+            }
+            FindingId::SlowFailover => self.slow_failover(),
             FindingId::AcquireTimeoutTooShort => wording(
                 format!(
                     "a waiter may give up after only {}",
@@ -270,7 +283,21 @@ impl Context<'_> {
             ),
             FindingId::WaitConsumesLease => wording(
                 "the library’s own retries can use up the lease before the work begins",
-                self.params.notes_on(NoteTopic::LongWait).collect::<String>(),
+                "node-redlock counts the duration from its first attempt, so after a long wait, the lock has expired or is never renewed.",
+            ),
+            FindingId::LocalCache if self.params.deployment.cache == Some(CacheScope::Process) => {
+                wording(
+                    "your lock excludes nothing",
+                    "The array store lasts for one process, and each run of the scheduler is a new one.",
+                )
+            }
+            FindingId::LocalCache => wording(
+                "every server runs your task",
+                "Each one keeps the lock in a cache of its own, where no other server sees it.",
+            ),
+            FindingId::IgnoredSetting => wording(
+                "Patroni ignores a timeout at the top level of its file",
+                "It reads ttl, loop_wait, retry_timeout and primary_start_timeout only from the dynamic configuration, which bootstrap.dcs starts and patronictl edit-config changes. The check ignores it too.",
             ),
             FindingId::SlowRelease => wording(
                 "two leaders can be active, unless your client has a request timeout",
@@ -418,6 +445,9 @@ impl Context<'_> {
                 "A partitioned leader keeps working for up to {} after its lock becomes available.",
                 self.upper_bound(Requirement::Partition)
             ),
+            _ if self.lock.has_unaware_leaders() => {
+                "Nothing tells a partitioned or paused leader that its lock is lost, so it never steps down. If your own code stops it when its lease expires, state abort=on.".into()
+            }
             LimitValue::Impossible | LimitValue::Unknown | LimitValue::Unbounded => {
                 "A partitioned leader never steps down.".into()
             }
@@ -447,18 +477,27 @@ impl Context<'_> {
 
     fn waiting_job(&self) -> Wording {
         let Evaluation { query, provenance, .. } = self.evaluation;
-        let name = setting_name(&Setting::of(&schema::MAX_WAIT, &query.lock));
+        let counts_attempts = query.lock.library_field(&schema::TRIES).is_some();
+        let key = if counts_attempts { &schema::TRIES } else { &schema::MAX_WAIT };
+        let name = setting_name(&Setting::of(key, &query.lock));
         let waits = match JobWait::of(query, *provenance) {
-            Some(JobWait::Limited(wait)) if query.requirements.work.is_none() => format!(
-                "It waits for up to {}, so it repeats every run that is shorter.",
-                format_exact_nowrap(wait)
-            ),
+            Some(JobWait::Limited(wait))
+                if query.requirements.work.is_none_or(|work| wait < work) =>
+            {
+                format!(
+                    "It waits for up to {}, so it repeats every run that is shorter.",
+                    format_exact_nowrap(wait)
+                )
+            }
             Some(JobWait::Limited(wait)) => format!(
                 "It waits for up to {}, which is long enough to acquire the lock after the first instance.",
                 format_exact_nowrap(wait)
             ),
             Some(JobWait::Unlimited) => {
                 "It waits without a time limit, so every instance runs the job in turn.".into()
+            }
+            Some(JobWait::Unknown) | None if counts_attempts => {
+                "It does if its retries outlast a run, and it is unknown how long they take.".into()
             }
             Some(JobWait::Unknown) | None => format!(
                 "It does if {name} outlasts a run, and that value is unknown. State it with max-wait=…."
@@ -485,9 +524,14 @@ impl Context<'_> {
     }
 
     fn late_start(&self) -> Wording {
-        let waits = self.lock.profile().max_wait().is_some_and(|wait| !wait.is_zero());
-        let cause = if waits && !self.params.once {
+        let late = self.evaluation.measurement(Requirement::Skew).and_then(|skew| skew.required);
+        let is_hold_cut_short = self.lock.has_renewals()
+            && self.lock.profile().renewal_ends_min_hold()
+            && late < Some(self.params.hold);
+        let cause = if self.lock.jobs_wait() && !self.params.once {
             "The second instance waits for the lock, and then runs the job too."
+        } else if is_hold_cut_short {
+            "With usingDbTime(), the renewal after half of lockAtMostFor ends lockAtLeastFor, so a run that ends just after it frees the lock."
         } else {
             "A short run releases the lock early, so an instance whose timer is late or paused finds it free."
         };
@@ -529,9 +573,45 @@ impl Context<'_> {
             }
         };
         let is_default_form = self.evaluation.query.requirements.outage_modes == KeywordSet::EMPTY;
-        let hint =
-            if mode == Some(OutageMode::Drop) && is_default_form { SILENT_CONNECTIONS } else { "" };
-        wording(format!("{} can {effect}", self.required(requirement)), explanation + hint)
+        let hint = match self.bound(requirement) {
+            Some(bound) => format!(" {bound}"),
+            None if mode == Some(OutageMode::Drop) && is_default_form => SILENT_CONNECTIONS.into(),
+            None => String::new(),
+        };
+        wording(format!("{} can {effect}", self.required(requirement)), explanation + &hint)
+    }
+
+    /// Says what makes the limit for `requirement` worse than in a simulated run, if anything does.
+    fn bound(&self, requirement: Requirement) -> Option<String> {
+        let measurement = self.evaluation.measurement(requirement)?;
+        Some(describe_bound(measurement.bound?, &measurement.base))
+    }
+
+    /// Words a failover that is missed because nobody is there to take over in time.
+    fn missing_successor(&self) -> Option<Wording> {
+        let failover = self.evaluation.measurement(Requirement::FailoverTime)?;
+        let time = self.upper_bound(Requirement::FailoverTime);
+        let goal = format!("You require {}.", self.required(Requirement::FailoverTime));
+        if let Some(timeout) = premature_timeout(failover) {
+            let timeout = format_exact_nowrap(round_down(timeout));
+            return Some(wording(
+                format!(
+                    "after a crash, the lock stays held for up to {time}, and its waiters give up"
+                ),
+                format!(
+                    "They may try for only {timeout}, so nothing takes over until a new request comes. {goal}"
+                ),
+            ));
+        }
+
+        let summary = match failover.bound?.cause {
+            BoundCause::PodReplacement => {
+                format!("if the leader’s node dies, work stops for {time} or more")
+            }
+            BoundCause::NoPromotion => "after a crash, no replica takes over".into(),
+            _ => return None,
+        };
+        Some(wording(summary, format!("{} {goal}", self.bound(Requirement::FailoverTime)?)))
     }
 
     fn slow_failover(&self) -> Wording {
@@ -563,7 +643,9 @@ impl Context<'_> {
         } else {
             ""
         };
-        let sum = failover_sum(&failover.base, time);
+        let cause = self
+            .bound(Requirement::FailoverTime)
+            .unwrap_or_else(|| format!("That is {}.", failover_sum(&failover.base, time)));
         // A longer gap in a schedule is checked as the longest that is modeled.
         let is_capped = failover.base.setup().workload.period() == Some(*ranges::EVERY.end());
         let condition = if is_capped { " if it is due again within 48\u{a0}h" } else { "" };
@@ -573,7 +655,7 @@ impl Context<'_> {
                 after_crash(self.params),
                 self.upper_bound(Requirement::FailoverTime)
             ),
-            format!("That is {sum}. {limit}{work}"),
+            format!("{cause} {limit}{work}"),
         )
     }
 

@@ -28,7 +28,7 @@ use locksim_params::library::NoteTopic;
 use locksim_params::{Keyword as _, Query, RenewalChoice, schema};
 use locksim_view::text::library::{LibraryConfig, child_process_caveat, library_config};
 use locksim_view::text::limits::{ASSUMPTIONS, caveats};
-pub use omissions::OmissionList;
+pub use omissions::caveat_owner_name;
 pub use recommendations::ConstantUsage;
 use serde::{Deserialize, Serialize};
 pub use status::{ConfirmationText, describe_profiles, status_label};

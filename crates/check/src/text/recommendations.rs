@@ -1,13 +1,12 @@
 //! The report's fix and its advice.
 
-use locksim_analysis::assumption::{Assumption, Condition, can_renewal_end_hold};
 use locksim_model::limits::LimitValue;
 use locksim_model::protocol::RequestTimeout;
-use locksim_model::{Duration, JobTrigger, OutageMode};
-use locksim_params::library::{NoteTopic, SymptomId, Unit};
+use locksim_model::{Duration, JobTrigger, OutageMode, ServiceKind};
+use locksim_params::library::{LibraryId, NoteTopic, SymptomId, Unit};
 use locksim_params::schema::{self, name};
 use locksim_params::{Key, Params, PoolMode, RenewalChoice, ShutdownMode};
-use locksim_view::text::limits::{format_exact_nowrap, round_down, round_up};
+use locksim_view::text::limits::{describe_bound, format_exact_nowrap, round_down, round_up};
 use locksim_view::text::service_text;
 
 use super::answer::unchecked;
@@ -187,8 +186,17 @@ fn notes_on_change(key: &'static Key, lock: &Params) -> Vec<String> {
         name::RENEW_THRESHOLD => Some(
             "Pass the threshold to this using() call. On the client, it would apply to all locks.",
         ),
-        name::MAX_WAIT if lock.workload.is_scheduled() => {
-            Some("Make a single attempt to acquire it, with a call that does not wait.")
+        name::MAX_WAIT | name::TRIES if lock.workload.is_scheduled() => Some(match lock.library {
+            Some(LibraryId::RedisPy) => "Call acquire(blocking=False), and check its result.",
+            Some(LibraryId::Redisson) => {
+                "Call tryLock() without a wait time, and check its result."
+            }
+            Some(LibraryId::Redsync) => "Call TryLock() instead of Lock().",
+            Some(LibraryId::NodeRedlock) => "Pass retryCount: 0.",
+            _ => "Make a single attempt to acquire it, with a call that does not wait.",
+        }),
+        name::TRIES if is_own_code && lock.library.is_some() => {
+            Some("The library has no such setting, so call it in a loop.")
         }
         name::ONCE => Some("An instance whose timer fires late then skips the job."),
         name::SHUTDOWN => {
@@ -197,10 +205,14 @@ fn notes_on_change(key: &'static Key, lock: &Params) -> Vec<String> {
         name::RELEASE | name::EXTEND => {
             Some("Store a unique value in the key, and compare it in the same Lua script.")
         }
-        name::TRIES if lock.renewal() != RenewalChoice::Off => {
-            lock.notes_on(NoteTopic::LongWait).next()
+        name::QUERY_CHECK => Some("client_connection_check_interval needs PostgreSQL 14 or later."),
+        name::NODE_CHECK => Some(
+            "Use Session.CreateNoChecks, and pass its ID as LockOptions.Session. You then renew it yourself, and only its TTL frees the lock of a dead host.",
+        ),
+        name::STANDBY if lock.service == ServiceKind::Kubernetes => {
+            Some("Use a pod anti-affinity to keep the two apart.")
         }
-        name::DB_TIME if can_renewal_end_hold(&lock.resolve()) => Some(
+        name::DB_TIME if lock.hold * lease_to_hold_ratio(&lock.resolve()) > lock.lease => Some(
             "Then also make lockAtMostFor twice as long as lockAtLeastFor, or the first renewal ends the minimum hold.",
         ),
         name::RECHECK => Some("Give up leadership if that check fails."),
@@ -220,7 +232,10 @@ fn notes_on_change(key: &'static Key, lock: &Params) -> Vec<String> {
     let tuning = lock.library().map_or(&[][..], |library| library.syntax().tuning);
     notes.extend(tuning.iter().filter(|(own, _)| *own == key).map(|(_, note)| note.to_string()));
     let turns_renewal_off = key == &schema::RENEW && lock.renewal() == RenewalChoice::Off;
-    if !turns_renewal_off {
+    // A library's notes on waiting are about a longer wait.
+    let ends_wait =
+        [&schema::TRIES, &schema::MAX_WAIT].contains(&key) && lock.workload.is_scheduled();
+    if !turns_renewal_off && !ends_wait {
         notes.extend(lock.notes_on(NoteTopic::Change(key)).map(String::from));
     }
     notes
@@ -229,13 +244,14 @@ fn notes_on_change(key: &'static Key, lock: &Params) -> Vec<String> {
 /// Says that no durations meet the requirements, and what the best ones achieve.
 pub fn describe_conflict(conflict: &Conflict, current: &Evaluation) -> String {
     let Conflict { requirement, best, lock } = *conflict;
-    let changes = changed_settings(current.query.run().params(), lock.params());
+    let mut changes = changed_settings(current.query.run().params(), lock.params());
+    changes.retain(|setting| setting.key != &schema::STANDBY);
     let condition = if changes.is_empty() {
         "as now".into()
     } else {
         format!("with {}", describe_values(&changes, lock.params()).replace(" to ", " at "))
     };
-    if requirement == Requirement::Attempts && current.query.counts_wait_against_lease() {
+    if requirement == Requirement::Attempts && current.query.lock.counts_wait_against_lease() {
         return "More retries would count against the lease, so we do not propose them.".into();
     }
     let goal = describe_requirement(current, requirement);
@@ -246,6 +262,12 @@ pub fn describe_conflict(conflict: &Conflict, current: &Evaluation) -> String {
         );
     }
     if best.limit.duration == LimitValue::Unknown {
+        if let Some(bound) = best.bound {
+            return format!(
+                "No durations allow for {goal}, because the expiry would be too short. {}",
+                describe_bound(bound, &lock)
+            );
+        }
         return format!("The model cannot determine whether any durations allow for {goal}.");
     }
     if !current.is_stated(requirement) {
@@ -315,7 +337,9 @@ impl AdviceText {
                 values(),
                 if lease_to_hold_ratio(&advice.query.run()) > 1 { "twice " } else { "" }
             ),
-            name::MAX_WAIT => "Skip the run if another instance holds the lock.".into(),
+            name::MAX_WAIT | name::TRIES if lock.workload.is_scheduled() => {
+                "Skip the run if another instance holds the lock.".into()
+            }
             name::HOLD | name::DEADLINE => format!("In your own code, set {}.", values()),
             name::POOL if lock.pool == PoolMode::Transaction => {
                 let name = service_text(lock.service).connection().transaction_lock;
@@ -371,17 +395,6 @@ pub fn advice_texts(assessment: &Assessment, findings: &[FindingText]) -> Vec<Ad
             let title = "For the outage, you can accept the restart instead.";
             texts.push(AdviceText::manual(title, reason));
         }
-    }
-
-    let failover = Requirement::FailoverTime;
-    let needs_standby = current.is_stated(failover)
-        && current
-            .assumptions(failover)
-            .contains(&Assumption::Condition(Condition::RunningStandby));
-    if needs_standby && current.has_errors() {
-        let title = "Run a second replica on another node, unless you already do.";
-        let reason = "Otherwise nothing takes over from a failed node until its pod is replaced, whatever the durations are.";
-        texts.push(AdviceText::manual(title, reason));
     }
     texts
 }

@@ -1,13 +1,13 @@
 //! The words for a lock's status, and for the guesses that keep it from passing.
 
 use locksim_params::library::ConnectionProfile;
-use locksim_params::{CONNECTION_KEYS, Key, Params};
+use locksim_params::{CONNECTION_KEYS, Key, Params, schema};
 use locksim_view::text::join_with_and;
 
 use super::changes::setting_name;
 use super::form::format_setting_for_prose;
 use crate::adviser::LockStatus;
-use crate::query::{CheckQuery, KeySet, Setting};
+use crate::query::{CheckQuery, KeySet, Setting, guessed_value};
 
 /// Returns the status in a few words.
 pub fn status_label(status: LockStatus) -> &'static str {
@@ -33,11 +33,13 @@ impl ConfirmationText {
     pub fn of(guesses: KeySet, query: &CheckQuery) -> Option<ConfirmationText> {
         let describe = |key| {
             let setting = Setting::of(key, &query.lock);
-            format!(
-                "{} ({})",
-                setting_name(&setting),
-                format_setting_for_prose(&setting, &query.lock)
-            )
+            let mut lock = query.lock;
+            if [&schema::STANDBY, &schema::SCHEDULED_JOBS, &schema::ABORT, &schema::TICK]
+                .contains(&key)
+            {
+                lock.set(key, guessed_value(key, &query.lock));
+            }
+            format!("{} ({})", setting_name(&setting), format_setting_for_prose(&setting, &lock))
         };
         let values: Vec<String> = guesses.keys().map(describe).collect();
         let (pronoun, button) = match values.len() {

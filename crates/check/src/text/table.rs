@@ -167,6 +167,9 @@ fn note(assessment: &Assessment, requirement: Requirement, current: &Measurement
             }
             notes
         }
+        Requirement::FailoverTime if setup.jobs_wait_forever() => {
+            vec!["The next instance waits for the lock, once its own timer has fired."]
+        }
         Requirement::FailoverTime if setup.workload.kind().is_scheduled() => {
             vec![match assessment.current.query.longest_gap {
                 Some(_) => "This includes the longest gap in your schedule, up to 48 h.",
@@ -186,7 +189,7 @@ fn note(assessment: &Assessment, requirement: Requirement, current: &Measurement
             vec!["This ignores any transaction timeout, which would abort longer work or pauses."]
         }
         Requirement::Skew => {
-            let short = "This assumes a very short run. A pause delays a timer too, so it adds to the skew.";
+            let short = "This is for the worst duration of a run. A pause delays a timer too, so it adds to the skew.";
             let mut notes = vec![short];
             if lock.once {
                 notes.extend(lock.notes_on(NoteTopic::Skew));

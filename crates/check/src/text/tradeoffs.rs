@@ -132,6 +132,12 @@ fn slower_failover(current: &Evaluation, proposed: &Evaluation) -> Option<String
     };
     let before = time(current)?;
     let after = time(proposed)?;
+    let has_bound = |lock: &Evaluation| {
+        lock.measurement(Requirement::FailoverTime).is_some_and(|failover| failover.bound.is_some())
+    };
+    if has_bound(current) && current.query.lock.profile().has_lease() {
+        return slower_takeover(current, proposed);
+    }
     if after <= before {
         return None;
     }
@@ -177,6 +183,22 @@ fn slower_failover(current: &Evaluation, proposed: &Evaluation) -> Option<String
     };
     let [before, after] = [before, after].map(format_exact_nowrap);
     Some(format!("{cause}, {effect} for up to {after} instead of {before}.{hint}{}", rollout))
+}
+
+/// Compares the times in which a standby takes over from a dead host, if something else bounds the failover.
+fn slower_takeover(current: &Evaluation, proposed: &Evaluation) -> Option<String> {
+    let time = |evaluation: &Evaluation| {
+        evaluation.measurement(Requirement::FailoverTime)?.simulated().finite().map(round_up)
+    };
+    let before = time(current)?;
+    let after = time(proposed)?;
+    if after <= before {
+        return None;
+    }
+    let [before, after] = [before, after].map(format_exact_nowrap);
+    Some(format!(
+        "If the leader’s host fails, a standby takes over after up to {after} instead of {before}."
+    ))
 }
 
 fn lost_tolerance(
@@ -310,7 +332,8 @@ fn setting_cost(setting: Setting, current: &Evaluation, proposed: &Evaluation) -
         name::SILENCE_TIMEOUT => "A connection to a server that is merely slow can now be closed.".into(),
         name::RECONNECT => "Clients try to connect more often while the service is down.".into(),
         name::REQUEST_RETRIES => "Your code now sees errors that the client used to retry.".into(),
-        name::LOCK_DELAY => "The next client can start while the previous holder is merely paused.".into(),
+        name::USER_TIMEOUT => "A holder that is partitioned for that long now loses its connection, and with it the lock.".into(),
+        name::LOCK_DELAY if lock.profile().lock_delay() < current.query.lock.profile().lock_delay() => "The next client can start while the previous holder is merely paused.".into(),
         _ => return None,
     })
 }

@@ -143,7 +143,7 @@ fn tight_deadline_causes_split_brain_on_partition() {
 
 #[test]
 fn patroni_report_mentions_failsafe_mode_and_small_safety_margin() {
-    let input = "library=patroni&outage=15&wait=60&protects=work";
+    let input = "library=patroni&start-timeout=30&outage=15&wait=60&protects=work";
     assert_eq!(changes(input), "lease=56&deadline=23");
     assert_report_contains(
         input,

@@ -54,7 +54,9 @@ fn longer_lease_time_is_preferred_to_watchdog_which_starts_from_its_default() {
 #[test]
 fn earlier_renewal_lets_node_redlock_survive_pause_without_slower_failover() {
     assert_eq!(
-        changes("library=node-redlock&lease=5&renew=on&work=60&freeze=2&wait=15"),
+        changes(
+            "library=node-redlock&lease=5&renew=on&using=retried&tries=unlimited&work=60&freeze=2&wait=15"
+        ),
         "renew-threshold=4"
     );
 }
@@ -85,7 +87,10 @@ fn conflict_shows_sum_best_value_and_its_settings() {
         "lease at 10 s",
         "lock-delay at 0.001 s",
     ];
-    assert_report_contains("service=consul&workload=leader&lease=15&abort=on&wait=20", &parts);
+    assert_report_contains(
+        "service=consul&workload=leader&lease=15&abort=on&node-check=off&wait=20",
+        &parts,
+    );
 }
 
 #[test]
@@ -198,7 +203,8 @@ fn settings_that_exist_are_not_reported_as_conflict() {
 #[test]
 fn one_finding_does_not_hide_another() {
     assert!(
-        findings("library=curator&outage=120&pause=60").contains(&FindingId::OutageNotTolerated)
+        findings("library=curator&abort=on&outage=120&pause=60")
+            .contains(&FindingId::OutageNotTolerated)
     );
     let long_lease = findings("library=redisson&renew=off&lease=10m&work=5m");
     assert!(long_lease.contains(&FindingId::LockLostInFailover));
@@ -241,7 +247,7 @@ fn every_finding_has_section_in_docs_with_its_severity() {
 #[test]
 fn more_frequent_renewal_is_named_as_tradeoff() {
     assert_report_contains(
-        "library=node-redlock&renew=on&work=60&pause=2&wait=15",
+        "library=node-redlock&renew=on&using=retried&tries=unlimited&work=60&pause=2&wait=15",
         &["signal.aborted", "about every 1 s instead of every 4.5 s"],
     );
 }
@@ -303,7 +309,7 @@ fn shorter_keepalive_is_said_to_let_work_outlast_the_lock() {
 #[test]
 fn report_states_what_it_assumes_about_the_application() {
     assert_report_contains(
-        "library=redis-py&lease=30&renew=on&work=10m&pause=10",
+        "library=redis-py&lease=30&renew=on&abort=on&work=10m&pause=10",
         &["If the unconfirmed values are right", "your code stops working"],
     );
     assert_report_contains(

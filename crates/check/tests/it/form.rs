@@ -294,6 +294,8 @@ fn every_key_changes_the_run_or_is_rejected() {
     for lock in checks().take(sweep::input_count(200).max(19)).chain([transaction]) {
         for key in KEYS.iter().filter(|key| {
             keys_in(key.name).contains(key)
+                // No run shows a deployment. `check_cases.txt` has a case for each of its keys.
+                && !locksim_params::DEPLOYMENT_KEYS.contains(key)
                 && !["service", "storage", "fence-reads", "manager"].contains(&key.name)
         }) {
             let values = match key.kind {

@@ -3,7 +3,8 @@
 use std::sync::LazyLock;
 
 use locksim_check::adviser::{
-    Assessment, Evaluation, FindingId, Requirement, UncheckedReason, assess, effective_settings,
+    Assessment, Evaluation, FindingId, Measurement, Requirement, UncheckedReason, assess,
+    effective_settings,
 };
 use locksim_check::query::{CheckQuery, RequirementKey, default_lock, is_configurable};
 use locksim_check::text::Report;
@@ -417,10 +418,15 @@ fn check_and_limits_give_same_numbers() {
         ]
         .into_iter()
         .all(|(requirement, limit)| {
-            current.skipped.contains(&(requirement, UncheckedReason::TimerAlignment))
+            let reasons = [
+                UncheckedReason::TimerAlignment,
+                UncheckedReason::UnknownCache,
+                UncheckedReason::UnknownWork,
+            ];
+            reasons.iter().any(|reason| current.skipped.contains(&(requirement, *reason)))
                 || current
                     .measurement(requirement)
-                    .map_or(LimitValue::Unknown, |measured| measured.limit.duration)
+                    .map_or(LimitValue::Unknown, Measurement::simulated)
                     == limit.duration
         })
     });
@@ -597,9 +603,11 @@ fn report_shows_proposed_values_consistently() {
             .into_iter()
             .filter(|it| it.value(&proposed.lock).duration().is_some())
             .all(|setting| {
-                let is_in_code = setting
-                    .field
-                    .is_none_or(|field| example.contains(&field.expression(&proposed.lock)))
+                // The example client has no server's settings.
+                let is_in_code = locksim_params::DEPLOYMENT_KEYS.contains(&setting.key)
+                    || setting
+                        .field
+                        .is_none_or(|field| example.contains(&field.expression(&proposed.lock)))
                     || example.contains(&FormField::Setting(setting).value(&proposed));
                 is_in_code
                     && steps.contains(&format!(
@@ -614,11 +622,9 @@ fn report_shows_proposed_values_consistently() {
             let Some(exact) = measurement.limit.duration.finite().filter(|it| !it.is_zero()) else {
                 return true;
             };
-            let cells = report
-                .rows
-                .iter()
-                .filter_map(|it| it.cells.last())
-                .filter(|it| witness.is_some() && it.run == witness);
+            let cells = report.rows.iter().filter_map(|it| it.cells.last()).filter(|it| {
+                (witness.is_some() || measurement.bound.is_some()) && it.run == witness
+            });
             cells.filter_map(|it| parse_duration(&it.text)).any(|shown| {
                 let (low, high) =
                     if requirement.is_upper_bound() { (exact, shown) } else { (shown, exact) };

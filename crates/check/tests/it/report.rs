@@ -12,7 +12,6 @@ use locksim_model::{FaultKind, Property, ServiceKind};
 use locksim_params::Keyword;
 use locksim_params::library::LibraryId;
 use locksim_test_support::{resolve_query, start_search, sweep};
-use locksim_view::text::assumption::assumed_clause;
 
 use crate::properties::ASSESSMENTS;
 use crate::support::query;
@@ -49,8 +48,9 @@ fn report_has_each_sentence_and_each_condition_of_its_limits_once() {
         let mut wrong: Vec<String> =
             all.windows(2).filter(|pair| pair[0] == pair[1]).map(|pair| pair[0].clone()).collect();
         for &limit in Requirement::ALL {
-            let [before, after] = [current, assessment.after_fix()]
-                .map(|lock| lock.assumptions(limit).into_iter().map(assumed_clause));
+            let [before, after] = [current, assessment.after_fix()].map(|lock| {
+                lock.conditions(limit).into_iter().map(|condition| condition.clause.to_string())
+            });
             condition_count += before.len();
             wrong.extend(
                 before
@@ -83,10 +83,14 @@ fn is_worse(cost: &str, before: &Evaluation, after: &Evaluation) -> bool {
         lock.measurement(Requirement::Outage).into_iter().flat_map(|it| it.outage_limits())
     });
     let falls_in_one_form = old_forms.zip(new_forms).any(|(old, new)| new.1 < old.1);
+    let takeovers =
+        [before, after].map(|lock| Some(lock.measurement(Requirement::FailoverTime)?.simulated()));
     let measures = [
         ("stays held for longer", old.lease < new.lease || was < is),
         ("now misses", before.runs_lost_by_crash() < after.runs_lost_by_crash()),
         ("for up to", was < is),
+        ("a standby takes over", takeovers[0] < takeovers[1]),
+        ("now loses its connection", old.deployment.user_timeout != new.deployment.user_timeout),
         ("partitioned holder can keep working", is < was),
         ("Work of", falls(Requirement::Work)),
         ("A pause of", falls(Requirement::Pause)),

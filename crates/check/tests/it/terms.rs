@@ -1,16 +1,15 @@
 //! Tests that no service is described in the terms of another.
 
-use locksim_analysis::assumption::{Assumption, LimitKind};
 use locksim_analysis::{Run, explain};
 use locksim_check::adviser::assess;
 use locksim_check::query::CheckQuery;
 use locksim_check::text::Report;
 use locksim_model::ServiceKind;
 use locksim_model::limits::Limits;
+use locksim_params::library::LimitKind;
 use locksim_params::{Keyword as _, Resolved};
 use locksim_test_support::menus::menu_columns;
 use locksim_test_support::{any_setups, sample, sweep};
-use locksim_view::text::assumption::describe_assumption;
 use locksim_view::text::limits::{caveats, limit_rows};
 use locksim_view::text::{log_text, run_summary, verdict};
 
@@ -40,11 +39,11 @@ fn limits_text(run: &Resolved) -> String {
     let limits = Limits::of(run.setup());
     let rows = limit_rows(&limits, run.setup()).map(|row| row.answer);
     let conditions = [
-        Assumption::of_limit(run, LimitKind::Pause, limits.pause.duration),
-        Assumption::of_limit(run, LimitKind::Outage, limits.worst_outage().limit.duration),
-        Assumption::of_limit(run, LimitKind::Failover, limits.failover.duration),
+        run.conditions(LimitKind::Pause, limits.pause.duration),
+        run.conditions(LimitKind::Outage, limits.worst_outage().limit.duration),
+        run.conditions(LimitKind::Failover, limits.failover.duration),
     ];
-    let conditions = conditions.concat().into_iter().map(describe_assumption);
+    let conditions = conditions.concat().into_iter().map(|condition| condition.clause.into());
     rows.into_iter().chain(conditions).chain(caveats(run.setup()).map(String::from)).collect()
 }
 

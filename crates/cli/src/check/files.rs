@@ -10,7 +10,7 @@ use locksim_check::scan::{Message, SourceFile, Sources};
 
 use super::stream::any_window;
 use super::text::escape;
-use super::walk::{FileKind, file_paths, skipped_paths};
+use super::walk::{FileKind, file_paths, project_of, skipped_paths};
 
 /// The reason that a file cannot be scanned.
 enum FileError {
@@ -57,6 +57,7 @@ pub fn read(arguments: &[&Path], excluded: &[String]) -> Sources {
 /// Adds the files below `root` to `sources`, with a message for each that cannot be read, and one
 /// that counts those that match `skipped`.
 fn read_directory(root: &Path, skipped: &Gitignore, sources: &mut Sources) {
+    let first = sources.files.len();
     let mut skipped_count = 0;
     for path in file_paths(root) {
         let path = match path {
@@ -74,9 +75,16 @@ fn read_directory(root: &Path, skipped: &Gitignore, sources: &mut Sources) {
         match FileKind::of(&path) {
             FileKind::Source if is_skipped() && !is_commented() => skipped_count += 1,
             FileKind::Source => add_file(&path, own_path, sources),
-            FileKind::Other if is_commented() => add_file(&path, own_path, sources),
-            FileKind::Other | FileKind::Prose => {}
+            FileKind::Other | FileKind::Deployment if is_commented() => {
+                add_file(&path, own_path, sources)
+            }
+            FileKind::Deployment if !is_skipped() => add_deployment_file(&path, sources),
+            FileKind::Other | FileKind::Deployment | FileKind::Prose => {}
         }
+    }
+
+    for file in &mut sources.files[first..] {
+        file.project = file.path.as_deref().and_then(|path| project_of(path, root));
     }
 
     if skipped_count > 0 {
@@ -88,16 +96,32 @@ fn read_directory(root: &Path, skipped: &Gitignore, sources: &mut Sources) {
     }
 }
 
+fn add_if_relevant(file: SourceFile, sources: &mut Sources) {
+    if file.is_relevant() {
+        sources.files.push(file);
+    }
+}
+
+/// Adds a file that was found in a directory, and can only show facts about the deployment.
+fn add_deployment_file(path: &Path, sources: &mut Sources) {
+    let name = name_of(path);
+    match read_text(File::open(path)) {
+        Ok(text) => {
+            let mut file = SourceFile::read_deployment(&name, &with_slashes(path), &text);
+            file.path = absolute(path).ok();
+            add_if_relevant(file, sources);
+        }
+        Err(error) => {
+            sources.messages.push(Message::Skipped(FileError::Unreadable(error).describe(&name)))
+        }
+    }
+}
+
 /// Adds a file that was found in a directory. One that exceeds the reader's limits is an error only
 /// if it has a lock or a comment.
 fn add_file(path: &Path, own_path: &Path, sources: &mut Sources) {
     let error = match open(path, own_path) {
-        Ok(file) => {
-            if file.is_relevant() {
-                sources.files.push(file);
-            }
-            return;
-        }
+        Ok(file) => return add_if_relevant(file, sources),
         Err(error) => error,
     };
 

@@ -16,8 +16,9 @@ use locksim_check::text::form::{
     FormField, describe_source, format_setting_for_prose, lock_name, main_requirement,
 };
 use locksim_check::text::{
-    Cell, CodeSnippet, Conditions, FindingText, OmissionList, Report, Unchecked, describe_profiles,
+    Cell, CodeSnippet, Conditions, FindingText, Report, Unchecked, describe_profiles,
 };
+use locksim_params::library::CaveatOwner;
 use locksim_params::library::Renewer;
 use locksim_params::{KEYS, schema};
 use locksim_view::text::join_with_and;
@@ -223,7 +224,7 @@ fn verbose_sections(lock: &CheckedLock) -> Vec<String> {
     sections.extend(list("Assumptions", &report.assumptions));
     sections.push(format!(
         "What else the model leaves out is listed on the site, at {}",
-        OmissionList::of(&lock.input.query.lock).url()
+        CaveatOwner::of(&lock.input.query.lock).url()
     ));
     if let Some(example) = &report.example_code {
         sections.push(format!("{}\n\n{}", example.provenance, example.text));

@@ -1,9 +1,10 @@
 //! Decides which files below a directory a scan looks at.
 
-use std::path::{Path, PathBuf};
+use std::path::{Path, PathBuf, absolute};
 
 use ignore::WalkBuilder;
 use ignore::gitignore::{Gitignore, GitignoreBuilder};
+use locksim_check::scan::Project;
 
 use super::text::escape;
 
@@ -26,6 +27,10 @@ const PROSE_NAMES: &[&str] =
 /// The directories that hold other people's code.
 const DEPENDENCIES: &[&str] = &["node_modules", "site-packages", "vendor"];
 
+/// The files that mark the folder of an application.
+const BUILD_FILES: &[&str] =
+    &["build.gradle", "build.gradle.kts", "composer.json", "go.mod", "pom.xml"];
+
 /// The tests and the build output that a scan skips, in the syntax of `.gitignore`.
 const SKIPPED: &[&str] = &[
     "test/",
@@ -45,6 +50,8 @@ const SKIPPED: &[&str] = &[
 pub enum FileKind {
     /// Code or configuration in a language that the reader knows.
     Source,
+    /// The configuration of Spring Boot or ZooKeeper, which has no lock but shows where one runs.
+    Deployment,
     /// A document.
     Prose,
     /// Anything else, such as a script without an extension.
@@ -57,6 +64,8 @@ impl FileKind {
         let is_among = |all: &[&str]| all.iter().any(|known| extension.eq_ignore_ascii_case(known));
         if is_among(SOURCE_EXTENSIONS) {
             FileKind::Source
+        } else if is_among(&["properties"]) || path.ends_with("zoo.cfg") {
+            FileKind::Deployment
         } else if is_among(PROSE_EXTENSIONS) || PROSE_NAMES.iter().any(|name| path.ends_with(name))
         {
             FileKind::Prose
@@ -98,4 +107,13 @@ pub fn file_paths(root: &Path) -> impl Iterator<Item = Result<PathBuf, ignore::E
         Ok(_) => None,
         Err(error) => Some(Err(error)),
     })
+}
+
+/// Returns the application of the file at the absolute `path`, which was found below `scanned`.
+pub fn project_of(path: &Path, scanned: &Path) -> Option<Project> {
+    let scanned = absolute(scanned).ok()?;
+    let has_build_file =
+        |folder: &&Path| BUILD_FILES.iter().any(|name| folder.join(name).is_file());
+    let root = path.ancestors().skip(1).find(has_build_file).unwrap_or(&scanned);
+    Some(Project { root: root.into(), is_whole: root.starts_with(&scanned) })
 }

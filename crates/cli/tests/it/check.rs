@@ -167,7 +167,7 @@ fn stdin_may_be_text_binary_or_too_long() {
 fn inputs_that_once_misled_the_checker_get_the_right_answer() {
     let (folder, mut failures) = (tempfile::tempdir().expect("a temporary folder"), String::new());
     for case in include_str!("check_cases.txt").split("\n=== ").skip(1) {
-        let (header, body) = case.split_once('\n').expect("a header");
+        let (header, body) = case.split_once('\n').unwrap_or((case, ""));
         let words: Vec<&str> = header.split(' ').collect();
         let (expected, source): (Vec<&str>, Vec<&str>) = body
             .lines()

@@ -99,7 +99,7 @@ fn outage_limits_without_a_library_are_those_of_the_usual_client() {
 #[test]
 fn limits_as_json_state_their_conditions() {
     let limits = json("limits", &["service=consul&workload=leader"]);
-    assert!(limits["pause"]["conditions"][0].to_string().contains("Consul agent stays up"));
+    assert!(limits["pause"]["conditions"][0].to_string().contains("If the whole host pauses"));
     assert_eq!(limits["takeover"]["conditions"], Value::Array(Vec::new()));
 }
 

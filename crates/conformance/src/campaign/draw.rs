@@ -129,7 +129,8 @@ fn apply(library: &LibrarySpec, mut params: Params, settings: &Settings) -> Para
         let is_numeric =
             library.field(key, &params).is_some() && params.get(key).keyword().is_none();
         // The code of a variant may not have the setting, such as a retry delay in a job.
-        if is_numeric && changed.snippet().is_some() == params.snippet().is_some() {
+        let variant = |params: &Params| params.snippet().map(|snippet| snippet.variant.name);
+        if is_numeric && variant(&changed) == variant(&params) {
             params = changed;
         }
     }

@@ -8,8 +8,11 @@ use locksim_model::limits::{
 use locksim_model::{ClientId, Duration, FaultKind, OutageMode, Setup};
 
 use crate::clients::tolerance;
-use crate::history::{Action, History};
+use crate::history::{Action, Entry, History};
 use crate::judge::Findings;
+
+/// The time in which a client that stops right after its grant does so, in milliseconds.
+const MAX_REACTION_MS: u64 = 100;
 
 /// What a real run shows about the limits.
 struct Observation {
@@ -25,10 +28,32 @@ struct Observation {
 pub fn exceeded_limit(setup: &Setup, history: &History) -> Option<String> {
     let observation = Observation {
         findings: Findings::of(history),
-        has_stopped: history.entries.iter().any(|entry| entry.action == Action::Stops),
+        has_stopped: history
+            .entries
+            .iter()
+            .any(|entry| entry.action == Action::Stops && !is_stale_grant(setup, history, entry)),
         failover_ms: failover_ms(setup, history),
     };
     compare(setup, &observation)
+}
+
+/// Returns whether `stop` is that of a waiter whose request an outage has held up for longer than a lease, and
+/// that gives its grant up as soon as it arrives. The outage tolerance is about a holder.
+fn is_stale_grant(setup: &Setup, history: &History, stop: &Entry) -> bool {
+    let latest = |action| {
+        let earlier = history
+            .entries
+            .iter()
+            .filter(|entry| entry.client == stop.client && entry.at_ms <= stop.at_ms);
+        earlier.filter(|entry| entry.action == action).map(|entry| entry.at_ms).max()
+    };
+    let Some((requested_ms, acquired_ms)) = latest(Action::Requests).zip(latest(Action::Acquires))
+    else {
+        return false;
+    };
+    setup.faults.iter().all(|fault| OutageMode::from_kind(fault.kind).is_some())
+        && acquired_ms.saturating_sub(requested_ms) > setup.granted_lease().as_millis()
+        && stop.at_ms - acquired_ms <= MAX_REACTION_MS
 }
 
 /// Describes the limit of `setup` that a real run exceeds, if only its findings were recorded.

@@ -131,6 +131,11 @@ fn late_write_and_slow_or_missing_takeover_exceed_limits() {
     };
     let late_write = [(3_000, 'B', Acquires), (4_000, 'A', Writes)];
     assert!(exceeds("pause:A:1:1", &late_write) && !exceeds("pause:A:1:3", &late_write));
+    let waiter = |stop_ms| [(1_500, 'A', Finishes), (9_000, 'B', Acquires), (stop_ms, 'B', Stops)];
+    assert!(
+        !exceeds("outage:service:1:8", &waiter(9_020))
+            && exceeds("outage:service:1:8", &waiter(9_500))
+    );
     let crash = (1_000, 'A', Exits);
     assert!(!exceeds("crash:A:1", &[crash, (5_100, 'B', Acquires)]));
     assert!(exceeds("crash:A:1", &[crash, (7_000, 'B', Acquires)]));
@@ -231,17 +236,17 @@ fn model_allows_the_real_outcomes_that_it_once_ruled_out() {
             real(280, true, 380),
         ),
         (
-            "library=node-redlock&renew=on&work=5.36&renew-threshold=2.5&faults=revoke:B:work~2.85&starts=2.48,0.38&retry=300&tries=18&request-timeout=0.5&silence-timeout=0.5&reconnect=0.1",
+            "library=node-redlock&renew=on&using=retried&work=5.36&renew-threshold=2.5&faults=revoke:B:work~2.85&starts=2.48,0.38&retry=300&tries=18&request-timeout=0.5&silence-timeout=0.5&reconnect=0.1",
             12_000,
             real(2_290, true, 20),
         ),
         (
-            "library=redis-py&workload=cron&lease=3&work=3.19&every=4.05&faults=stop:A:0.651&starts=0.65,2.49&request-timeout=0.5&request-retries=0&renew-retry=prompt",
+            "library=redis-py&workload=cron&lease=3&work=3.19&every=4.05&max-wait=0&shutdown=release&faults=stop:A:0.651&starts=0.65,2.49&request-timeout=0.5&request-retries=0&renew-retry=prompt",
             12_000,
             real(0, false, 4_100),
         ),
         (
-            "library=redsync&lease=7&work=4.19&faults=stop:A:write,hang:A:2.19:8.67&starts=0.92,2.75&nodes=5&tries=76&request-timeout=0.5&request-retries=0&renew-retry=prompt",
+            "library=redsync&lease=7&work=4.19&shutdown=release&faults=stop:A:write,hang:A:2.19:8.67&starts=0.92,2.75&nodes=5&tries=76&request-timeout=0.5&request-retries=0&renew-retry=prompt",
             17_000,
             real(1_283, true, 5_742),
         ),

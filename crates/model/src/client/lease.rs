@@ -9,6 +9,7 @@ use crate::node::{LockValue, Node, Token};
 use crate::protocol::{LockEvent, LockOptions};
 use crate::setup::AbortPolicy;
 use crate::time::Time;
+use crate::workload::PostReleaseAction;
 
 impl Client {
     pub(super) fn on_lock_event(&mut self, lock_event: Option<LockEvent>, context: &mut Context) {
@@ -25,6 +26,7 @@ impl Client {
                 if let Some(lock) = &mut self.held_lock {
                     lock.local_deadline = until;
                     lock.local_lease_expired = false;
+                    lock.has_ended_min_hold = self.protocol.renewal_ends_min_hold();
                     lock.clock_deadline = self.clock.lease_deadline(context.now, until);
                     context.emit(node, EventKind::Renewed { until });
                     context.set_timer(self.id, until.max(context.now), Timer::LocalLeaseExpiry);
@@ -76,6 +78,17 @@ impl Client {
                 self.task.on_failure();
                 self.on_released(context);
             }
+            // The error reaches the application, so even a standby tries again only if it retries.
+            Some(LockEvent::WaitFailed(reason @ AbortReason::RequestFailed)) => {
+                context.emit(node, EventKind::Aborted { reason });
+                self.task.on_failure();
+                match self.task.end_attempt(true) {
+                    PostReleaseAction::Retry => self.schedule_retry(context),
+                    PostReleaseAction::AwaitPeriod | PostReleaseAction::Finish => {
+                        self.phase = Phase::Done
+                    }
+                }
+            }
             Some(LockEvent::WaitFailed(reason)) if self.task.should_requeue() => {
                 self.abort(reason, context)
             }
@@ -107,6 +120,7 @@ impl Client {
             clock_deadline: self.clock.lease_deadline(context.now, local_deadline),
             clock_check_at: None,
             lost: false,
+            has_ended_min_hold: false,
             acquired_at: context.now,
         });
         context.emit(

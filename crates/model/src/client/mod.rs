@@ -96,6 +96,8 @@ struct HeldLock {
     /// When the client next checks its clock, if the clock has been adjusted.
     clock_check_at: Option<Time>,
     lost: bool,
+    /// Whether a renewal has ended the minimum hold time.
+    has_ended_min_hold: bool,
 }
 
 counters!(HeldLock { local_deadline, clock_deadline, clock_check_at });

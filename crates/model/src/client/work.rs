@@ -193,7 +193,7 @@ impl Client {
         };
         let duration = self.workload.min_hold().min(max_hold);
         let until = self.held_lock.map_or(context.now, |lock| lock.acquired_at + duration);
-        if until <= context.now {
+        if until <= context.now || self.held_lock.is_some_and(|lock| lock.has_ended_min_hold) {
             return self.release(context);
         }
 

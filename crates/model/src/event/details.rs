@@ -38,6 +38,8 @@ pub enum LockEndReason {
     Revoked,
     /// The connection was closed or timed out.
     Disconnected,
+    /// The client's host failed a health check on which its session depends.
+    NodeFailed,
     /// A pool handed the connection that holds the lock to the next client.
     ConnectionReused,
     /// Another client deleted the lock key while trying to release its own lock.
@@ -88,6 +90,8 @@ pub enum AbortReason {
     SessionEnded,
     /// Every attempt to acquire the lock failed, and the client has no attempts or time left.
     AttemptsExhausted,
+    /// One of the client's requests failed while it was waiting for the lock.
+    RequestFailed,
     /// The client was the leader and could no longer confirm that it holds the lock.
     SteppedDown,
     /// The write or its reply was dropped, so the client cannot tell whether the write succeeded.
@@ -113,7 +117,10 @@ pub enum SkipReason {
 impl AbortReason {
     /// Returns whether the client was still waiting for the lock when it aborted.
     pub fn was_waiting(self) -> bool {
-        matches!(self, AbortReason::SessionEnded | AbortReason::AttemptsExhausted)
+        matches!(
+            self,
+            AbortReason::SessionEnded | AbortReason::AttemptsExhausted | AbortReason::RequestFailed
+        )
     }
 }
 

@@ -22,11 +22,16 @@ pub fn failover_time(setup: &Setup) -> Limit {
     let lock = &baseline(setup);
     let margin = Margins::of(lock).failover;
     let profile = lock.profile();
-    let waits = lock.workload.period().is_none();
+    let waits = awaits_lock(lock);
     let depends_on_chance = waits && reconnects_at_random(lock);
 
     let mut lock = with_max_latency(lock).with_clients_up_to(B);
-    lock.service = lock.service.with_unlimited_attempts();
+    if waits {
+        lock.service = lock.service.with_unlimited_attempts();
+    } else if lock.jobs_wait() {
+        // A job can give up just before the lock is free, however long it has waited.
+        lock.service = lock.service.with_polling_limits(Some(1), None);
+    }
     let polls = matches!(profile.protocol, Protocol::Keys(_) | Protocol::Record(_));
     lock.backoff = if waits && polls { Backoff::Longest } else { Backoff::Seeded };
     if let Some(lease) = profile.lease() {
@@ -55,6 +60,11 @@ pub fn failover_time(setup: &Setup) -> Limit {
     Limit { duration, witness }
 }
 
+/// Returns whether the next client keeps trying until it has the lock, instead of skipping a job.
+fn awaits_lock(lock: &Setup) -> bool {
+    lock.workload.period().is_none() || lock.jobs_wait_forever()
+}
+
 /// Returns the earliest time at which client A can crash and still be granted the lock.
 fn worst_crash_time(lock: &Setup) -> Time {
     let until_request = match lock.profile().protocol {
@@ -70,7 +80,7 @@ fn worst_crash_time(lock: &Setup) -> Time {
 fn with_crash(lock: &Setup, at: Time) -> Setup {
     let crash = Fault::crash(A).with_start(Start::At(at));
     let mut run = lock.with_faults([crash]);
-    let waits = lock.workload.period().is_none();
+    let waits = awaits_lock(lock);
     let start = match lock.profile().protocol {
         Protocol::Sessions(rules)
             if waits
@@ -100,6 +110,10 @@ fn near_miss_start(run: &Setup, crash: Time) -> Time {
     let start = expiry + run.profile().lock_delay() - run.latency - MICROSECOND;
     // For a scheduled job, let B's first attempt be the first after A's, in the same phase.
     run.workload.period().map_or(start, |period| {
+        // A job that waits is held up by the lock or by its own timer, whichever is later.
+        if run.jobs_wait_forever() {
+            return start.max(crash + period - MICROSECOND);
+        }
         let cycle = time_between_attempts(run).unwrap_or(period);
         crash + Duration::from_micros(start.since(crash).as_micros() % cycle.as_micros().max(1))
     })

@@ -13,6 +13,7 @@ use crate::event::{Event, EventKind};
 use crate::fault::{Anchor, Extent, Fault, FaultKind, OutageMode, Start, Target};
 use crate::setup::Setup;
 use crate::time::{Duration, Time};
+use crate::workload::ClientStatus;
 use crate::world::{FastForward, StopReason, World};
 
 const PARTITION: Fault =
@@ -143,7 +144,8 @@ impl PartitionTimes {
                 }
             }
         }
-        Ok(times)
+        // A client whose grant the partition has held up never leads.
+        Ok(if world.status(A) == ClientStatus::Waiting { PartitionTimes::default() } else { times })
     }
 
     /// Returns the delays of `run` that can make the overlap longest, given these times with continuous

@@ -9,6 +9,7 @@ use crate::budget::StepBudget;
 use crate::outcome::Outcome;
 use crate::outcome_tracker::OutcomeTracker;
 use crate::protocol::Protocol;
+use crate::random::Backoff;
 use crate::setup::Setup;
 use crate::time::{Duration, Time};
 use crate::world::{FastForward, World};
@@ -43,10 +44,26 @@ pub fn max_work(setup: &Setup) -> Limit {
 }
 
 /// Returns a run of a scheduled job in which B's timer fires `skew` after A's. The work takes no
-/// time, which is the worst case because longer work would keep the lock held.
+/// time, because longer work would keep the lock held, unless a renewal would end the minimum hold.
 pub fn with_skew(lock: &Setup, skew: Duration) -> Setup {
-    let pair = baseline(lock).with_clients_up_to(B).with_work(Duration::ZERO);
+    let work = if outlasts_renewed_hold(lock, skew) {
+        lock.renewal_interval() + lock.max_latency() * 4
+    } else {
+        Duration::ZERO
+    };
+    let mut pair = baseline(lock).with_clients_up_to(B).with_work(work);
+    if lock.jobs_wait() && lock.profile().max_attempts().is_some() {
+        pair.backoff = Backoff::Longest;
+    }
     pair.with_start(A, Time::ZERO).with_start(B, Time::ZERO + skew)
+}
+
+/// Returns whether a timer that is `skew` late fires after a renewal has ended the minimum hold.
+fn outlasts_renewed_hold(lock: &Setup, skew: Duration) -> bool {
+    let first_renewal = lock.nominal_interval(lock.granted_lease());
+    lock.has_renewals()
+        && lock.profile().renewal_ends_min_hold()
+        && first_renewal < skew.min(lock.workload.min_hold())
 }
 
 /// Returns whether a scheduled job is known to run only once per job period when two clients' timers
@@ -63,6 +80,10 @@ fn runs_twice(lock: &Setup, skew: Duration) -> Result<bool, OutOfSteps> {
     if !is_same_period && !lock.profile().is_once_per_period() {
         return Ok(true);
     }
+    // A real renewal can be more punctual than the model's.
+    if outlasts_renewed_hold(lock, skew) {
+        return Ok(true);
+    }
 
     let mut world = World::new(&with_skew(lock, skew));
     let mut driver = FastForward::until(Time::ZERO + skew);
@@ -74,7 +95,7 @@ fn runs_twice(lock: &Setup, skew: Duration) -> Result<bool, OutOfSteps> {
         }
     }
 
-    let wait = lock.profile().max_wait().unwrap_or_default();
+    let wait = lock.longest_wait();
     let is_answered = world.now() > Time::ZERO + skew + wait + attempt_duration(lock);
     if world.is_cut_short() && !is_answered { Err(OutOfSteps) } else { Ok(false) }
 }
@@ -95,7 +116,7 @@ pub fn skew_tolerance(lock: &Setup) -> Limit {
         return Limit { duration: LimitValue::Unbounded, witness };
     }
     // A job that waits for the lock runs again as soon as the first run has released it.
-    if lock.profile().max_wait().is_some() && !runs_once(lock, Duration::ZERO) {
+    if lock.jobs_wait() && !runs_once(lock, Duration::ZERO) {
         return Limit {
             duration: LimitValue::Impossible,
             witness: with_skew(lock, Duration::ZERO),

@@ -95,6 +95,11 @@ impl LockClient {
         matches!(self, LockClient::Keys(lock) if lock.rules.enforces_min_hold)
     }
 
+    /// Returns whether the first renewal ends the minimum hold time.
+    pub fn renewal_ends_min_hold(&self) -> bool {
+        matches!(self, LockClient::Keys(lock) if lock.rules.renewal_ends_min_hold())
+    }
+
     /// Returns whether the client is waiting for a reply from a key-based service, or still has a
     /// connection open to a connection-based service.
     pub fn awaits_reply(&self) -> bool {

@@ -123,6 +123,8 @@ pub struct KeyClientRules {
     /// Whether a waiter sleeps until it is notified of a release or the lease that it last saw has
     /// expired, instead of polling.
     pub subscribes_to_release: bool,
+    /// Whether the library's usual call waits for the lock without a limit, even in a scheduled job.
+    pub blocks_by_default: bool,
     /// Whether the library tells a leader that its lease has expired.
     pub reports_expiry: bool,
     /// Whether the client waits for the reply of every server, even if a majority has agreed.
@@ -146,6 +148,7 @@ impl KeyClientRules {
         checks_validity: true,
         ignores_late_replies: false,
         subscribes_to_release: false,
+        blocks_by_default: false,
         reports_expiry: true,
         awaits_all_servers: true,
         is_interrupted_by_shutdown: false,

@@ -17,8 +17,10 @@ pub const RESEND_INTERVAL: Duration = Duration::from_millis(500);
 pub struct LockOptions {
     /// The lease that the service grants.
     pub lease: Duration,
-    /// Whether the client blocks until the lock is free, rather than making a single attempt.
+    /// Whether the client needs the lock, rather than skipping a scheduled job without it.
     pub is_blocking: bool,
+    /// Whether the client runs a scheduled job, and waits for its lock before it skips the job.
+    pub job_waits: bool,
     /// Whether the client holds the lock until it is canceled, rather than for one unit of work.
     pub holds_until_canceled: bool,
     /// Whether the client releases the lock when it is canceled or shut down.

@@ -72,6 +72,11 @@ pub struct SessionRules {
     pub token_comes_with_grant: bool,
     /// Whether real waiters watch the lock and race for it, instead of joining a queue.
     pub waiters_race: bool,
+    /// Whether a waiter gives up as soon as one of its requests fails.
+    pub error_ends_wait: bool,
+    /// How long a client's host can be unreachable before the service ends its session, whatever is left
+    /// of its lease. `None` if the service does not check hosts.
+    pub node_timeout: Option<Duration>,
     /// Whether a waiter keeps watching its predecessor after its own session has expired.
     pub watch_outlives_session: bool,
     /// Whether a waiter whose predecessor is gone verifies that its own queue entry still exists.
@@ -179,6 +184,12 @@ pub struct KeyRules {
     pub is_once_per_period: bool,
 }
 
+impl KeyRules {
+    pub(crate) fn renewal_ends_min_hold(&self) -> bool {
+        self.enforces_min_hold && !self.uses_client_clocks
+    }
+}
+
 /// How a waiter polls for a lock that another client holds.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct PollingPolicy {
@@ -186,8 +197,8 @@ pub struct PollingPolicy {
     pub retry_delay: Duration,
     /// The maximum number of attempts. `None` means unlimited.
     pub max_attempts: Option<u32>,
-    /// How long a client keeps trying, from its first attempt. With `None`, a scheduled job makes
-    /// a single attempt, and other clients have no time limit.
+    /// How long a client keeps trying, from its first attempt. `None` means no time limit; see
+    /// [`Setup::jobs_wait`](crate::Setup::jobs_wait) for a scheduled job.
     pub max_wait: Option<Duration>,
 }
 

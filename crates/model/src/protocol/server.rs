@@ -334,17 +334,20 @@ impl LockService {
     pub fn on_connectivity_change(&mut self, client: ClientId, context: &mut Context) {
         match self {
             LockService::Connections(server) => server.on_connectivity_change(client, context),
-            LockService::Sessions(server) => server.resume_watch(client, context),
+            LockService::Sessions(server) => {
+                server.observe_node(client, context);
+                server.resume_watch(client, context);
+            }
             LockService::Keys(_) | LockService::Record(_) => {}
         }
     }
 
-    /// Returns when the connection of a partitioned holder times out.
-    pub fn holder_keepalive_deadline(&self) -> Option<Time> {
-        if let LockService::Connections(server) = self {
-            server.holder_keepalive_deadline()
-        } else {
-            None
+    /// Returns when the service gives up on a partitioned holder's connection or host.
+    pub fn holder_silence_deadline(&self) -> Option<Time> {
+        match self {
+            LockService::Connections(server) => server.holder_keepalive_deadline(),
+            LockService::Sessions(server) => server.holder_node_deadline(),
+            LockService::Keys(_) | LockService::Record(_) => None,
         }
     }
 }

@@ -66,6 +66,8 @@ impl Chubby {
                 holder_watches: false,
                 token_comes_with_grant: true,
                 waiters_race: false,
+                error_ends_wait: false,
+                node_timeout: None,
                 watch_outlives_session: false,
                 rechecks_ownership: true,
                 on_leader_loss: ConnectionPolicy::KeepOpen,

@@ -9,6 +9,9 @@ use crate::time::Duration;
 const DEFAULT_LOCK_DELAY: Duration = Duration::from_secs(15);
 const LOCK_RETRY_INTERVAL: Duration = Duration::from_secs(5);
 const ELECTION_DURATION: Duration = Duration::from_secs(10);
+/// About how long gossip takes to declare a node of a small cluster failed (`ProbeInterval` and
+/// `SuspicionMult` in memberlist's defaults for a LAN).
+const NODE_TIMEOUT: Duration = Duration::from_secs(5);
 const BLOCKING_QUERY_TIMEOUT: Duration = Duration::from_secs(300);
 
 /// Consul: a key acquired by a session, as used by the Go client and `consul lock`.
@@ -21,7 +24,11 @@ const BLOCKING_QUERY_TIMEOUT: Duration = Duration::from_secs(300);
 /// - If a session is invalidated while it holds the key, the key cannot be acquired during the
 ///   lock-delay, 15 s by default. A release frees it immediately (`state/kvs.go`,
 ///   `state/delay.go`).
-/// - A waiter that encounters the lock-delay sleeps for 5 s and retries (`api/lock.go`).
+/// - By default, a session also depends on the `serfHealth` check of its agent's node
+///   (`agent/session_endpoint.go`), so it ends about 5 s after its host is partitioned.
+/// - A waiter that encounters the lock-delay sleeps for 5 s and retries. It gives up at the first
+///   request that fails (`api/lock.go`).
+/// - The Go client handles no signal, whereas `consul lock` releases the lock at a shutdown.
 /// - A holder renews after half the TTL (`Session.RenewPeriodic`). It detects a lost lock only by
 ///   watching the key (`Lock.monitorLock`), and that query can block for 5 min (consul#1843). In
 ///   the model, a holder that receives no reply therefore waits for twice the TTL plus 5 min before
@@ -35,8 +42,8 @@ const BLOCKING_QUERY_TIMEOUT: Duration = Duration::from_secs(300);
 /// - The token is the key's `ModifyIndex` at the grant. `LockIndex` is not a valid token, because
 ///   it resets when the key is deleted.
 ///
-/// Not modeled: health checks, which invalidate a failed node's session sooner, and a waiter that
-/// exits on an error. In Consul, any waiter may acquire the lock next; the model picks the first.
+/// Not modeled: other health checks.
+/// In Consul, any waiter may acquire the lock next; the model picks the first.
 /// A crash or pause affects the whole client, whereas the child process of `consul lock` keeps
 /// running if only its parent is killed or paused.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -45,6 +52,8 @@ pub struct Consul {
     pub lease: Duration,
     /// How long the lock cannot be acquired after its holder has failed. `None` means 15 s.
     pub lock_delay: Option<Duration>,
+    /// Whether a session ends when its node fails the `serfHealth` check.
+    pub checks_node: bool,
 }
 
 impl Consul {
@@ -64,6 +73,8 @@ impl Consul {
                 holder_watches: true,
                 token_comes_with_grant: true,
                 waiters_race: true,
+                error_ends_wait: true,
+                node_timeout: if self.checks_node { Some(NODE_TIMEOUT) } else { None },
                 watch_outlives_session: false,
                 rechecks_ownership: true,
                 on_leader_loss: ConnectionPolicy::FailRequests,
@@ -89,7 +100,7 @@ impl Consul {
             renewal_interval: RenewalInterval::Fraction(1, 2),
             renewal_deadline: None,
             library_renews: true,
-            library_releases_at_shutdown: true,
+            library_releases_at_shutdown: false,
             can_omit_expiry: false,
             failover: FailoverMode::Election,
             loses_locks_on_restart: false,

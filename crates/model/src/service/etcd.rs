@@ -70,6 +70,8 @@ impl Etcd {
                 holder_watches: false,
                 token_comes_with_grant: false,
                 waiters_race: false,
+                error_ends_wait: false,
+                node_timeout: None,
                 watch_outlives_session: true,
                 rechecks_ownership: self.recheck,
                 on_leader_loss: ConnectionPolicy::KeepOpen,

@@ -116,7 +116,9 @@ impl Service {
                 replication_lag,
                 uses_db_time: false,
             }),
-            ServiceKind::Consul => Service::Consul(Consul { lease, lock_delay: None }),
+            ServiceKind::Consul => {
+                Service::Consul(Consul { lease, lock_delay: None, checks_node: true })
+            }
         }
     }
 
@@ -151,12 +153,22 @@ impl Service {
     }
 
     /// Returns this service with no limit on polling.
-    pub(crate) fn with_unlimited_attempts(mut self) -> Service {
+    pub(crate) fn with_unlimited_attempts(self) -> Service {
+        self.with_polling_limits(None, None)
+    }
+
+    /// Returns this service with other limits on a waiter's attempts and time, if its clients poll.
+    #[must_use]
+    pub fn with_polling_limits(
+        mut self,
+        max_attempts: Option<u32>,
+        max_wait: Option<Duration>,
+    ) -> Service {
         match &mut self {
             Service::Redis(Redis { polling, .. })
             | Service::Redlock(Redlock { polling, .. })
             | Service::ShedLock(ShedLock { polling, .. }) => {
-                *polling = PollingPolicy { max_attempts: None, max_wait: None, ..*polling };
+                *polling = PollingPolicy { max_attempts, max_wait, ..*polling };
             }
             Service::Kubernetes(_)
             | Service::Etcd(_)

@@ -173,6 +173,18 @@ impl ServiceProfile {
         matches!(self.protocol, Protocol::Keys(rules) if rules.enforces_min_hold)
     }
 
+    /// Returns whether the first renewal of a lock ends its minimum hold time. ShedLock then stores what
+    /// is left of that time, but with the database's clock, it still counts from the acquisition.
+    pub fn renewal_ends_min_hold(&self) -> bool {
+        matches!(self.protocol, Protocol::Keys(rules) if rules.renewal_ends_min_hold())
+    }
+
+    /// Returns how long the service keeps the session of a client whose host is unreachable, if a check
+    /// of that host ends it.
+    pub fn node_timeout(&self) -> Option<Duration> {
+        if let Protocol::Sessions(rules) = self.protocol { rules.node_timeout } else { None }
+    }
+
     /// Returns how long a grant takes to reach the server that would take over in a failover, or
     /// `None` if locks are not replicated.
     pub fn replication_lag(&self) -> Option<Duration> {

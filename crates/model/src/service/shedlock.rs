@@ -17,9 +17,10 @@ use crate::time::Duration;
 /// - A released row is free immediately, unless `lockAtLeastFor` (`hold`) has not yet elapsed. The
 ///   release is attempted once, and checks only `locked_by`. That column defaults to the hostname,
 ///   which does not distinguish processes on the same machine (ShedLock#317; `release=naive`).
-/// - Only `KeepAliveLockProvider` renews the lock, after half the lease (`renew=on`).
-/// - ShedLock makes one attempt and never waits. In workloads other than a scheduled job, the
-///   application calls it in a loop.
+/// - Only `KeepAliveLockProvider` renews the lock, after half the lease (`renew=on`). With
+///   `usingDbTime()`, its first renewal ends `lockAtLeastFor`.
+/// - ShedLock makes one attempt and never waits. With several `tries`, which a run without a library
+///   has outside a job, the application calls it in a loop.
 /// - An asynchronous replica may lack the latest update to the row.
 ///
 /// The application itself implements `storage=transaction`: it locks the row `FOR SHARE`, checks

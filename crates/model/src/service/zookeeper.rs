@@ -49,6 +49,8 @@ pub struct ZooKeeper {
 impl ZooKeeper {
     /// The `tickTime` in ZooKeeper's sample configuration.
     pub const DEFAULT_TICK: Duration = Duration::from_secs(2);
+    /// The `tickTime` of a server whose configuration has none (`ZooKeeperServer`).
+    pub const BUILT_IN_TICK: Duration = Duration::from_secs(3);
 
     /// The maximum session timeout in ticks, unless `maxSessionTimeout` is set.
     pub const MAX_SESSION_TICKS: u64 = 20;
@@ -74,6 +76,8 @@ impl ZooKeeper {
                 holder_watches: false,
                 token_comes_with_grant: false,
                 waiters_race: false,
+                error_ends_wait: false,
+                node_timeout: None,
                 watch_outlives_session: false,
                 rechecks_ownership: true,
                 on_leader_loss: ConnectionPolicy::Close,

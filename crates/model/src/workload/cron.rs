@@ -182,7 +182,7 @@ impl Schedule {
         let age = |since: Period| due.number() - since.number();
 
         let ignores_age = run.is_lock_free() || run.is_lock_ageless() || run.is_deadlocked();
-        let awaited_lock_age = if !ignores_age && run.jobs_wait() {
+        let awaited_lock_age = if !ignores_age && run.jobs_await_release() {
             Some(now.since(self.last_handover))
         } else {
             None

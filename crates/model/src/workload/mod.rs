@@ -41,8 +41,8 @@ enumerable! {
 }
 
 impl WorkloadKind {
-    /// Returns whether the workload is a scheduled job. In each job period, a client makes one
-    /// attempt to acquire the lock, and it never reads from storage.
+    /// Returns whether the workload is a scheduled job. In each job period, a client requests the
+    /// lock, and it never reads from storage.
     pub fn is_scheduled(self) -> bool {
         match self {
             WorkloadKind::Cron => true,

@@ -32,8 +32,8 @@ pub trait RunStatus {
     fn running_jobs(&self) -> [Option<Period>; ClientId::MAX];
     /// Returns how long each running fixed-rate job has been running.
     fn fixed_rate_ages(&self) -> [Option<Duration>; ClientId::MAX];
-    /// Returns whether a job that finds the lock held waits for it.
-    fn jobs_wait(&self) -> bool;
+    /// Returns whether a job that finds the lock held waits for it, and its holder is alive.
+    fn jobs_await_release(&self) -> bool;
     /// Returns the number of job timers that have not fired yet.
     fn pending_timers(&self) -> usize;
     /// Returns the earliest job period that has begun and whose job may still complete.

@@ -57,8 +57,9 @@ impl World {
             | ScheduledEvent::MinDurationEnds
             | ScheduledEvent::Reconnects(_)
             | ScheduledEvent::LeaseCheck(..)
-            | ScheduledEvent::LockDelayCheck
-            | ScheduledEvent::PeriodBegins(_) => true,
+            | ScheduledEvent::LockDelayCheck => true,
+            // A job that becomes due can only join those that wait.
+            ScheduledEvent::PeriodBegins(_) => false,
         })?;
         if next_change <= self.now + MIN_RECOVERY_WINDOW {
             return None;

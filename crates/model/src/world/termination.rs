@@ -78,7 +78,7 @@ impl World {
 
     /// Returns the status of a client. One whose write is blocked by a partition waits for the lock
     /// service, just like one that releases, because that write commits the lock's transaction.
-    fn status(&self, id: ClientId) -> ClientStatus {
+    pub(crate) fn status(&self, id: ClientId) -> ClientStatus {
         let status = self.clients[id.index()].status();
         let awaits_commit = status == Working
             && self.storage.has_pending_write_of(id)
@@ -168,11 +168,16 @@ impl World {
     fn may_finish_job(&self, id: ClientId) -> bool {
         match self.status(id) {
             Working => true,
-            Waiting => !self.waits_forever(id),
+            Waiting => !self.waits_forever(id) && !self.are_jobs_blocked_forever(),
             Releasing => !self.is_locked_out(id),
             Hung => self.has_pending_fault(),
             Idle | Exited => false,
         }
+    }
+
+    /// Returns whether jobs wait without a limit for a lock that is never released.
+    fn are_jobs_blocked_forever(&self) -> bool {
+        self.setup().jobs_wait_forever() && !self.has_pending_fault() && self.is_lock_stuck()
     }
 
     /// Returns whether a job resumes only if a timer happens to fire before a hung holder recreates
@@ -227,7 +232,7 @@ impl RunStatus for World {
 
     fn has_pending_fault(&self) -> bool {
         self.faults.last_activity > Some(self.now)
-            || self.service.holder_keepalive_deadline().is_some()
+            || self.service.holder_silence_deadline().is_some()
             || self.event_queue.iter().any(|(at, event)| match event {
                 ScheduledEvent::FaultBegins(_)
                 | ScheduledEvent::FaultEnds(..)
@@ -263,8 +268,8 @@ impl RunStatus for World {
         })
     }
 
-    fn jobs_wait(&self) -> bool {
-        self.profile().max_wait() > Some(Duration::ZERO)
+    fn jobs_await_release(&self) -> bool {
+        self.setup().jobs_wait() && self.service.holder().is_none_or(|id| self.status(id) != Exited)
     }
 
     fn pending_timers(&self) -> usize {

@@ -171,7 +171,8 @@ fn stale_redis_primary_keeps_renewing_lock_held_by_another_client() {
 fn stale_leader_without_quorum_does_not_renew_leases() {
     for &service in services_with_tokens() {
         let keyword = service.keyword();
-        let query = format!("service={keyword}&scenario=custom&work=20&faults=split:A:2");
+        let query =
+            format!("service={keyword}&scenario=custom&work=20&node-check=off&faults=split:A:2");
         let trace = run_query(&query);
         assert!(has_event(&trace, |kind| kind == EventKind::LeaderElected), "{service:?}");
         assert_eq!(find_overlap(&spans_of(&trace, SpanKind::LocalLease)), None, "{service:?}");

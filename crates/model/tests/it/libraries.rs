@@ -161,8 +161,8 @@ fn only_a_client_that_checks_validity_rejects_a_stale_grant() {
 fn curator_mutex_overlaps_with_its_successor_unless_it_stops_on_suspended() {
     let query = "library=curator&lease=40&work=80&scenario=custom&faults=partition:A-service:1:100";
     let overlap = |query: &str| run_query(query).outcome.belief_overlap;
-    assert!(overlap(query).is_zero());
-    assert!(overlap(&format!("{query}&abort=off")) > seconds(20));
+    assert!(overlap(&format!("{query}&abort=on")).is_zero());
+    assert!(overlap(query) > seconds(20));
 }
 
 #[test]
@@ -183,9 +183,11 @@ fn lost_renewal_costs_the_lock_only_if_the_library_keeps_its_silent_connection()
 
 #[test]
 fn node_redlock_works_until_its_lease_expires_while_others_stop_at_a_denied_renewal() {
-    for (library, stops_at) in
-        [("node-redlock&renew-threshold=4", 5_978), ("redsync", 2_140), ("redis-py", 2_140)]
-    {
+    for (library, stops_at) in [
+        ("node-redlock&renew-threshold=4", 5_978),
+        ("redsync&abort=on", 2_140),
+        ("redis-py&abort=on", 2_140),
+    ] {
         let run = run_query(&format!("library={library}&lease=6&renew=on&work=9&scenario=revoke"));
         let abort = EventKind::Aborted { reason: AbortReason::LockLost };
         assert_eq!(
@@ -202,7 +204,7 @@ fn node_redlock_works_until_its_lease_expires_while_others_stop_at_a_denied_rene
 fn node_redlock_leader_overlaps_during_its_last_retry_unless_it_has_its_own_timer() {
     let overlap = |settings: &str| {
         let query = format!(
-            "library=node-redlock&request-timeout=0.5&silence-timeout=0.5&reconnect=0.1&workload=leader&lease=6&{settings}"
+            "library=node-redlock&request-timeout=0.5&silence-timeout=0.5&reconnect=0.1&workload=leader&using=retried&lease=6&{settings}"
         );
         leader_overlap(parse_query(&query).run().setup()).duration
     };

@@ -64,7 +64,9 @@ fn restart_loses_lock_exactly_when_limits_predict_it() {
             "{service}"
         );
         assert_eq!(has_event(&Trace::of(&limit.witness), is_state_lost), loses_state, "{service}");
-        assert_eq!(trace.outcome.class() == OutcomeClass::Safe, !loses_state, "{service}");
+        // A Consul waiter gives up at the first error.
+        let is_safe = !loses_state && *service != "consul";
+        assert_eq!(trace.outcome.class() == OutcomeClass::Safe, is_safe, "{service}");
     }
 }
 

@@ -106,11 +106,14 @@ fn only_services_without_tokens_cause_lease_overlap() {
 }
 
 #[test]
-fn quorum_service_failover_delays_next_holder() {
+fn quorum_service_failover_delays_next_holder_or_ends_its_wait() {
     for &service in services_with_tokens() {
-        let wait = |scenario| {
-            first_acquisition(&run(Params { service, scenario, ..Params::default() }), B).0
-        };
+        let trace = |scenario| run(Params { service, scenario, ..Params::default() });
+        if service == ServiceKind::Consul {
+            assert_eq!(trace(Scenario::Failover).outcome.dropped, [B]);
+            continue;
+        }
+        let wait = |scenario| first_acquisition(&trace(scenario), B).0;
         assert!(wait(Scenario::Normal) < wait(Scenario::Failover), "{service:?}");
     }
 }
@@ -141,7 +144,9 @@ fn clients_acquire_and_write_with_tokens_33_and_34() {
         for scenario in Scenario::for_workload(base.workload) {
             let trace = run(Params { scenario, ..base });
             assert_eq!(first_acquisition(&trace, A).1, Some(TOKEN_A), "{scenario:?} {base:?}");
-            if scenario == Scenario::Outage && trace.outcome.dropped.contains(&B) {
+            if [Scenario::Outage, Scenario::Failover].contains(&scenario)
+                && trace.outcome.dropped.contains(&B)
+            {
                 // Client B gives up in the queue, so it never uses its token.
                 assert_eq!(write_results(&trace), [(A, true)], "{base:?}");
                 continue;

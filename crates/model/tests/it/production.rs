@@ -127,8 +127,9 @@ fn job_with_reentrant_lock_goes_on_after_a_failed_release() {
     for faults in
         ["leak:A:write", "leak:A:write~0.75,lose:A-service:work~1.693139,refuse:service:10.5:5.75"]
     {
-        let query =
-            format!("library=redisson&workload=cron&scenario=custom&lease=none&faults={faults}");
+        let query = format!(
+            "library=redisson&workload=cron&scenario=custom&lease=none&max-wait=0&faults={faults}"
+        );
         assert_eq!(run_query(&query).outcome.ending, RunEndReason::Complete, "{query}");
     }
 }

@@ -110,7 +110,7 @@ proptest! {
             let client_events = trace.events.iter().filter(|event| event.client() == Some(client));
             client_events.map(|event| event.kind).any(|kind| {
                 matches!(kind, EventKind::Finished | EventKind::Crashed)
-                    || kind == EventKind::Aborted { reason: AbortReason::SessionEnded }
+                    || matches!(kind, EventKind::Aborted { reason: AbortReason::SessionEnded | AbortReason::RequestFailed })
             })
         };
         let early = trace.end < Time::ZERO + locksim_test_support::seconds(600);

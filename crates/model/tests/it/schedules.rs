@@ -68,7 +68,8 @@ fn waiter_gives_up_at_its_time_limit() {
 #[test]
 fn job_that_waits_runs_again_after_the_first_run() {
     let query = "library=redis-py&workload=cron&lease=20&work=1&scenario=normal";
-    assert_eq!(run_query(query).outcome.duplicates, 0);
+    assert!(run_query(query).outcome.duplicates > 0);
+    assert_eq!(run_query(&format!("{query}&max-wait=0")).outcome.duplicates, 0);
     let waiting = format!("{query}&max-wait=5");
     assert!(run_query(&waiting).outcome.duplicates > 0);
     assert_eq!(skew_tolerance(resolve_query(&waiting).setup()).duration, LimitValue::Impossible);

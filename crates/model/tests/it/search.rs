@@ -28,7 +28,7 @@ fn search(params: Params, bounds: Bounds) -> SearchResult {
 /// Returns `params` adjusted for a shorter run, to keep the search fast.
 fn shortened(params: Params) -> Params {
     let (lease, tick, retry) = (seconds(2), Duration::from_millis(500), seconds(1));
-    Params { work: Duration::ZERO, lease, tick, retry, nodes: 3, ..params }
+    Params { work: Duration::ZERO, lease, tick: Some(tick), retry, nodes: 3, ..params }
 }
 
 fn parse_params(text: &str) -> Params {

@@ -88,8 +88,11 @@ fn lock_value_check_requires_service_with_lock_values() {
 #[test]
 fn granted_lease_can_differ_from_requested_lease() {
     let etcd = |lease| Params { lease: millis(lease), ..Params::default() };
-    let zookeeper =
-        |lease, tick| Params { service: ServiceKind::ZooKeeper, tick: millis(tick), ..etcd(lease) };
+    let zookeeper = |lease, tick| Params {
+        service: ServiceKind::ZooKeeper,
+        tick: Some(millis(tick)),
+        ..etcd(lease)
+    };
     for (params, granted) in [
         (etcd(500), 2_000),
         (etcd(1_000), 2_000),
@@ -121,7 +124,8 @@ fn granted_lease_can_differ_from_requested_lease() {
 /// Returns when A's lease expires if A never releases the lock.
 fn expiry_time(service: ServiceKind, latency: Duration, lease: Duration, tick: Duration) -> Time {
     let (scenario, renew) = (Scenario::Crash, RenewalChoice::Off);
-    let params = Params { service, scenario, latency, lease, tick, renew, ..Params::default() };
+    let params =
+        Params { service, scenario, latency, lease, tick: Some(tick), renew, ..Params::default() };
     let trace = run(params);
     assert_eq!(grant_time(&trace, A), Time::ZERO + latency);
     lock_end_time(&trace, A, LockEndReason::Expired)

@@ -141,7 +141,7 @@ const MEASURED: &[(&str, &str, MeasuredEvent, &[u64])] = &[
     ("kubernetes", "refuse:service:0:14", MeasuredEvent::Failover, &[16_200, 18_300]),
     ("kubernetes", "refuse:service:0:30", MeasuredEvent::StepDown, &[11_200, 12_000]),
     ("kubernetes", "refuse:service:0:30", MeasuredEvent::Failover, &[30_100, 50_000]),
-    ("consul", "stop:A:0", MeasuredEvent::Failover, &[0, 100]),
+    ("consul&shutdown=release", "stop:A:0", MeasuredEvent::Failover, &[0, 100]),
     ("consul", "crash:A:0", MeasuredEvent::Failover, &[38_900, 44_000]),
     ("consul", "pause:A:0:60", MeasuredEvent::Failover, &[38_900, 44_000]),
     ("consul", "pause:A:0:60", MeasuredEvent::StepDown, &[60_000]),

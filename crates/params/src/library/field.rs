@@ -3,7 +3,7 @@
 use locksim_model::Duration;
 use locksim_model::service::ZooKeeper;
 
-use crate::library::{Field, FieldCondition, Unit};
+use crate::library::{Field, FieldCondition, Renewer, Unit};
 use crate::typed_number;
 use crate::{Key, Params, Query, RenewalChoice, Value, parse_duration};
 
@@ -42,6 +42,9 @@ impl FieldCondition {
             FieldCondition::NotRenewing => !params.renews(),
             FieldCondition::Leader => params.workload.is_leader(),
             FieldCondition::NotLeader => !params.workload.is_leader(),
+            FieldCondition::LibraryRenews => {
+                !params.workload.is_leader() && params.renewer() == Renewer::Library
+            }
         }
     }
 }
@@ -71,7 +74,8 @@ impl Params {
                 .or(Some(profile.renewal_interval.for_lease(profile.granted_lease))),
             deadline: self.deadline.or(profile.renewal_deadline),
             renew: if self.renews() { RenewalChoice::On } else { RenewalChoice::Off },
-            max_session: self.max_session.or(Some(self.tick * ZooKeeper::MAX_SESSION_TICKS)),
+            tick: Some(self.tick_time()),
+            max_session: self.max_session.or(Some(self.tick_time() * ZooKeeper::MAX_SESSION_TICKS)),
             ..*self
         }
     }

@@ -4,7 +4,7 @@ use locksim_model::{Duration, ServiceKind, Setup};
 
 use super::settings::Rule;
 use super::{Field, LibraryId, LibrarySpec, NoteTopic, Relation, Renewer};
-use crate::{Key, Keyword, Params, Query};
+use crate::{Key, Keyword, Params, Query, UsingMode, schema};
 
 impl LibraryId {
     /// Returns the parameters for this library with its defaults.
@@ -80,7 +80,10 @@ impl Params {
                 ShedLock => LibraryId::ShedLock.spec().renewer,
                 Etcd | ZooKeeper | Chubby | Kubernetes | Postgres | Consul => Renewer::Library,
             },
-            |library| library.renewer,
+            |library| match (library.id, self.using) {
+                (LibraryId::NodeRedlock, UsingMode::Off) => Renewer::Application,
+                _ => library.renewer,
+            },
         )
     }
 
@@ -89,8 +92,14 @@ impl Params {
     pub fn needs_own_lease_timer(&self) -> bool {
         self.service == ServiceKind::ShedLock
             || self.library().is_some_and(|library| {
-                matches!(library.id, LibraryId::Redisson | LibraryId::Laravel)
+                !library.reports_loss || self.renewer() == Renewer::Application
             })
+    }
+
+    /// Returns whether the library measures a lease that it renews from its first attempt to acquire the
+    /// lock, so that a wait uses it up.
+    pub fn counts_wait_against_lease(&self) -> bool {
+        (schema::USING.is_relevant)(self) && self.using != UsingMode::Retried
     }
 
     /// Applies the settings and the client behavior of the selected library, if any, to `setup`.

@@ -1,5 +1,5 @@
 //! The catalog of client libraries. Each library has a folder with its settings, its spec, its
-//! configuration [`syntax`] and its example client.
+//! configuration [`syntax`], its caveats and its example client.
 //!
 //! A library's `Settings` type holds its values under the library's own names. `from_params` reads
 //! them from the URL parameters, and `rules` validates them. `configure` applies them to the
@@ -9,10 +9,13 @@
 //!
 //! The [`LibrarySpec`] adds the URL defaults, and the [`LibraryGuide`] the text that the checker shows.
 
+mod caveat;
+mod caveat_owner;
 mod connection;
 mod field;
 mod lookup;
 mod schedulers;
+mod services;
 mod set_nx;
 mod settings;
 mod snippet;
@@ -30,11 +33,13 @@ mod redisson;
 mod redsync;
 mod shedlock;
 
+pub use caveat::{ALIGNED_TIMERS, Condition, LimitKind, NO_EVICTION, Omission};
+pub use caveat_owner::CaveatOwner;
 pub use connection::{ConnectionProfile, ConnectionSpec};
 pub use lookup::RuleViolation;
 pub use set_nx::SET_NX;
 pub use settings::Relation;
-pub use snippet::Snippet;
+pub use snippet::{Snippet, select_branches};
 pub use spec::{
     ExampleClient, Field, FieldCondition, Language, LibraryGuide, LibraryNote, LibrarySpec,
     LogMessage, ManualRemedy, NoteTopic, Remedy, Renewer, SymptomId, Unit, Variant,

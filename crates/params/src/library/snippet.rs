@@ -31,6 +31,7 @@ static CLIENT_CODE_KEYS: &[&Key] = &[
     &schema::ONCE,
     &schema::SCHEDULE,
     &schema::RENEW_THRESHOLD,
+    &schema::USING,
     &schema::MANAGER,
     &schema::TOKEN,
     &schema::RELEASE,
@@ -152,7 +153,7 @@ fn comment_text(line: &str) -> &str {
 }
 
 /// Resolves the comments `if tuned: KEY …`, `else` and `endif` in `text`. They cannot be nested.
-fn select_branches(text: &str, is_tuned: impl Fn(&str) -> bool) -> String {
+pub fn select_branches(text: &str, is_tuned: impl Fn(&str) -> bool) -> String {
     let mut selected = String::new();
     let mut is_used = true;
     for line in text.split_inclusive('\n') {

@@ -26,8 +26,12 @@ pub struct LibrarySpec {
     pub service: ServiceKind,
     /// The code that renews the lease, in a run with renewals.
     pub renewer: Renewer,
+    /// Whether the library tells the application that it has lost the lock, if it renews that lock.
+    pub reports_loss: bool,
+    /// Whether the library releases the lock on SIGTERM without any code or setting of the user's.
+    pub releases_at_shutdown: bool,
     /// The library's default settings, as pairs of a URL parameter and its value. Published URLs
-    /// omit default values, so changing a default would change their meaning.
+    /// omit default values, so changing a default changes their meaning.
     pub(super) defaults: &'static [(&'static Key, &'static str)],
     /// Configures a setup to behave like this library, using the settings in the parameters.
     pub(super) configure: fn(&Params, &mut Setup),
@@ -134,6 +138,8 @@ pub enum FieldCondition {
     Leader,
     /// The setting is used for every workload except the leader workload.
     NotLeader,
+    /// As `NotLeader`, but only if the library would do any renewing.
+    LibraryRenews,
 }
 
 /// The unit or format of a library setting.
@@ -217,9 +223,6 @@ pub enum NoteTopic {
     Change(&'static Key),
     /// What all limits assume about the way in which the application renews the lock.
     Renewal,
-    /// The finding that the library counts its own retries against a lease that it renews. Only such
-    /// a library has this note.
-    LongWait,
     /// The outage tolerance.
     Outage,
     /// The reason that a restart in an outage may be acceptable.

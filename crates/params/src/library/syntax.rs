@@ -38,6 +38,10 @@ keyword_enum! {
         SessionStore = "session-store",
         /// Patroni on Kubernetes, Consul or its own Raft, whose clients retry differently.
         OtherDcs = "other-dcs",
+        /// Patroni on version 2 of etcd's API, whose keys expire by a wall clock.
+        EtcdV2 = "etcd-v2",
+        /// A timeout at the top level of Patroni's own file, where Patroni does not read it.
+        IgnoredSetting = "ignored-setting",
         /// Patroni's required watchdog.
         Watchdog = "watchdog",
         /// Another `safety_margin` than Patroni's default, with which its watchdog may reset the host
@@ -368,11 +372,13 @@ pub enum Derivation {
 pub enum Site {
     /// `name: value` or `name = value` anywhere. A name that starts with `--` is a flag.
     Named(&'static str),
-    /// `name: value` in YAML, at the top level or below one of `parents`.
+    /// `name: value` at the top level of a YAML document.
+    TopLevel(&'static str),
+    /// `name: value` within a YAML mapping.
     Entry {
         /// The key of the entry.
         name: &'static str,
-        /// The keys of the mappings that may contain it.
+        /// The keys of the mappings in which it is known to apply. Empty for any.
         parents: &'static [&'static str],
     },
     /// The first argument of a call.
@@ -410,6 +416,13 @@ pub enum Site {
         call: &'static str,
         /// The evidence.
         without: &'static str,
+    },
+    /// A call whose argument is a Go variable that is assigned, as one of two, from one of certain calls.
+    CallWithResultOf {
+        /// The call.
+        call: &'static str,
+        /// Evidence of those calls.
+        origins: &'static [&'static str],
     },
     /// A call without arguments.
     EmptyCall(&'static str),

@@ -80,3 +80,15 @@ pub fn to_retries(value: Value) -> Option<u32> {
     }
     value.number()
 }
+
+pub fn fact_value(fact: Option<bool>) -> Value {
+    Value::Keyword(match fact {
+        None => AUTO,
+        Some(true) => "on",
+        Some(false) => "off",
+    })
+}
+
+pub fn to_fact(value: Value) -> Option<bool> {
+    if value == Value::Keyword(AUTO) { None } else { Some(value == Value::Keyword("on")) }
+}

@@ -139,8 +139,19 @@ fn library_keeps_every_stated_value_of_a_run() {
         let has_worst_backoff =
             params.worst_backoff && run.params().has_option(ServiceOption::WorstBackoff);
         let backoff = if has_worst_backoff { Backoff::Longest } else { Backoff::Seeded };
-        let expected = Setup { client_rules, connection, renewal_abort, backoff, ..stated }
-            .map_clients(|id, client| ClientSetup { abort: own.clients[id].abort, ..client });
+        let releases_at_shutdown = match params.shutdown {
+            locksim_params::ShutdownMode::Auto => library.releases_at_shutdown,
+            _ => stated.releases_at_shutdown,
+        };
+        let expected = Setup {
+            client_rules,
+            connection,
+            renewal_abort,
+            backoff,
+            releases_at_shutdown,
+            ..stated
+        }
+        .map_clients(|id, client| ClientSetup { abort: own.clients[id].abort, ..client });
         assert_eq!(own, expected, "{}", run.print());
     }
 }

@@ -118,7 +118,9 @@ fn headline(client: &ClientState, snapshot: &Snapshot) -> Phrase {
             AbortReason::LockLost | AbortReason::SessionSuspended | AbortReason::SteppedDown => {
                 "aborted its work"
             }
-            AbortReason::SessionEnded | AbortReason::AttemptsExhausted => "gave up waiting",
+            AbortReason::SessionEnded
+            | AbortReason::AttemptsExhausted
+            | AbortReason::RequestFailed => "gave up waiting",
             AbortReason::StorageTimeout => "got no reply",
         }),
     }
@@ -238,6 +240,7 @@ fn service_connection(client: &ClientState, snapshot: &Snapshot, setup: &Setup) 
         (None, Some(LockEndReason::Expired)) => broken("lease expired"),
         (None, Some(LockEndReason::StateLost)) => broken("lock forgotten"),
         (None, Some(LockEndReason::Revoked)) => broken("lock revoked"),
+        (None, Some(LockEndReason::NodeFailed)) => broken("node failed"),
         (None, Some(LockEndReason::Disconnected)) => broken("disconnected"),
         (None, Some(LockEndReason::ConnectionReused)) => broken("reused by pool"),
         (None, Some(LockEndReason::Deleted { by })) => broken(&format!("deleted by {by}")),

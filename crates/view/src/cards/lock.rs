@@ -155,6 +155,7 @@ fn describe_end(EndedLock { client, reason }: EndedLock) -> String {
         LockEndReason::StateLost => format!("no record of {client}’s lock"),
         LockEndReason::Revoked => format!("{client}’s lock was revoked"),
         LockEndReason::Disconnected => format!("{client}’s connection has closed"),
+        LockEndReason::NodeFailed => format!("{client}’s node has failed"),
         LockEndReason::ConnectionReused => format!("{client}’s connection was reused"),
         LockEndReason::Deleted { by } => format!("{by} has deleted {client}’s lock"),
     }

@@ -1,8 +1,11 @@
 //! Text for the table of limits: pause tolerance, outage tolerance, failover time and data loss.
 
+use locksim_analysis::bounds::{Bound, BoundCause, POD_EVICTION, TCP_RETRANSMISSION};
 use locksim_analysis::sort::CompactSort as _;
 use locksim_model::limits::{DataLoss, LimitValue, Limits};
 use locksim_model::{Duration, OutageMode, ServiceKind, Setup, StorageCheckKind};
+use locksim_params::library::{LibraryId, LimitKind};
+use locksim_params::{CacheScope, Resolved, schema};
 
 use super::names::nowrap_duration;
 use super::precision::format_exact;
@@ -10,8 +13,8 @@ use super::services::{CONSUL_LOCK_CAVEAT, service_text};
 
 /// The assumptions that apply to the limits of every lock.
 pub const ASSUMPTIONS: &str = "These limits assume a single fault at the worst possible time. Each \
-    client acquires the lock once. After a crash, the next client keeps retrying and is not busy \
-    with a job of its own.";
+    client acquires the lock once. The failover time is that of a client that is still asking for the \
+    lock, and is not busy with a job of its own.";
 
 /// One row in the table of limits.
 pub struct LimitRow {
@@ -107,10 +110,76 @@ pub fn caveats(lock: &Setup) -> impl Iterator<Item = &'static str> {
     if lock.service.kind() == ServiceKind::Consul {
         caveats.push(CONSUL_LOCK_CAVEAT);
     }
+    if lock.profile().has_bounded_wait() && !lock.workload.kind().repeats() {
+        caveats.push("A waiter that runs out of attempts or time before then gives up.");
+    }
     if lock.check.kind() == StorageCheckKind::Transaction {
         caveats.push(replication);
     }
     caveats.into_iter()
+}
+
+/// Says why a limit of `lock` is worse than in a simulated run, in one or two sentences.
+pub fn describe_bound(bound: Bound, lock: &Resolved) -> String {
+    let longest = format_limit(bound.simulated, "unbounded", round_up);
+    match bound.cause {
+        BoundCause::HostPause => format!(
+            "If the whole host pauses, its Consul agent fails the serfHealth check, which ends the session. For a pause of only the process, the tolerance is {}.",
+            format_limit(bound.simulated, "unlimited", round_down)
+        ),
+        BoundCause::RunningQuery => "A dead client’s query keeps the lock until it ends, or until client_connection_check_interval finds the connection closed.".into(),
+        BoundCause::UnacknowledgedReply => format!(
+            "A query can end up to {} after its host has died, before TCP keepalive notices. TCP then resends the reply instead of probing, for {}.",
+            format_exact_nowrap(lock.setup().max_work_duration().min(lock.params().keepalive)),
+            match lock.params().deployment.user_timeout {
+                Duration::ZERO => format_exact_nowrap(TCP_RETRANSMISSION) + " without tcp_user_timeout",
+                timeout => format!("tcp_user_timeout ({})", format_exact_nowrap(timeout)),
+            }
+        ),
+        BoundCause::PrimaryRestart => format!(
+            "If only PostgreSQL crashes, Patroni tries to restart it for primary_start_timeout, plus twice loop_wait. If the whole host fails, failover takes {longest}."
+        ),
+        BoundCause::NoPromotion => {
+            "Patroni promotes no replica, as in maintenance mode (pause: true).".into()
+        }
+        BoundCause::PodReplacement => format!(
+            "There is no standby, and Kubernetes replaces the pod of a dead node, by default, only after {} or more. With a second replica on another node, failover takes {longest}.",
+            format_exact_nowrap(POD_EVICTION)
+        ),
+        BoundCause::AttemptTimeout => "A round trip takes more than the 5% of the expiry that redsync allows an attempt, so no attempt may succeed.".into(),
+    }
+}
+
+/// Says for which deployment a limit of `lock` holds, if its settings leave that open or hide it.
+pub fn describe_deployment(lock: &Resolved, kind: LimitKind) -> Option<String> {
+    let params = lock.params();
+    let granted = lock.setup().granted_lease();
+    let is_timed = matches!(kind, LimitKind::Pause | LimitKind::Outage | LimitKind::Failover);
+    let may_be_alone = params.service == ServiceKind::Kubernetes
+        && (schema::STANDBY.is_relevant)(params)
+        && params.deployment.has_standby.is_none();
+
+    if params.library == Some(LibraryId::Laravel)
+        && params.deployment.cache != Some(CacheScope::Shared)
+    {
+        Some("This holds on one server. The lock excludes other servers only if they share its cache (cache=shared), which the default store does not.".into())
+    } else if may_be_alone && kind == LimitKind::Failover {
+        Some(format!(
+            "The failover time is that of a standby replica on another node. Without one (standby=off), a new pod starts only after {} or more.",
+            format_exact_nowrap(POD_EVICTION)
+        ))
+    } else if params.service == ServiceKind::ZooKeeper
+        && params.max_session.is_none()
+        && granted != params.lease
+        && is_timed
+    {
+        Some(format!(
+            "The server grants a session timeout of {}, because by default it allows 2 to 20 ticks.",
+            format_exact_nowrap(granted)
+        ))
+    } else {
+        None
+    }
 }
 
 /// Returns the table of limits for a lock.

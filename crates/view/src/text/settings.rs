@@ -3,13 +3,14 @@
 
 use locksim_model::protocol::{ReleaseMode, RenewMode};
 use locksim_model::{
-    ClientId, JobTrigger, OutageMode, ReleaseTiming, ServiceKind, StorageCheckKind, WorkloadKind,
+    ClientId, Duration, JobTrigger, OutageMode, ReleaseTiming, ServiceKind, StorageCheckKind,
+    WorkloadKind,
 };
 use locksim_params::schema::name;
 use locksim_params::{
     CONNECTION_KEYS, ClientABehavior, ClockAdjustment, Key, Keyword, Params, PoolMode, RenewRetry,
     RenewalChoice, Resolved, RestartMode, Scenario, SequencerCheck, ShutdownMode, TokenSource,
-    Value, faults,
+    UsingMode, Value, faults,
 };
 
 use super::faults::start_clause;
@@ -25,6 +26,11 @@ pub fn format_value(key: &Key, run: &Resolved) -> String {
     match (key.name, run.params().get(key)) {
         (name::LEASE, Value::Duration(_)) => {
             format_exact(run.params().lease) + &granted_lease_suffix(run)
+        }
+        (name::LOCK_DELAY, Value::Duration(Duration::ZERO))
+            if run.params().service == ServiceKind::Consul =>
+        {
+            format!("0 s (Consul uses {})", format_exact(run.setup().profile().lock_delay()))
         }
         (name::WORK, _) => format_exact(run.setup().clients[ClientId::B].work),
         (name::LATENCY | name::JITTER | name::RETRY | name::LAG, _) => printed + " ms",
@@ -89,6 +95,9 @@ pub fn describe_setting(key: &Key, run: &Resolved) -> String {
         }
         name::EXTEND => "Renewals recreate a missing key",
         name::RECHECK => "Waiters do not check that their key still exists",
+        name::NODE_CHECK => "Sessions do not depend on their node’s health",
+        name::USING if params.using == UsingMode::Off => "Holders call extend() themselves",
+        name::USING => "Waiters retry around using()",
         name::CLOCK => "Clocks are slewed gradually",
         name::SEQUENCER => "Storage validates each sequencer with Chubby",
         name::RESTART => "A server that loses its keys stays down for one lease plus 1 s",
@@ -97,6 +106,7 @@ pub fn describe_setting(key: &Key, run: &Resolved) -> String {
             JobTrigger::FixedRate => "Jobs run at a fixed rate",
             JobTrigger::FixedDelay => "Jobs run with a fixed delay",
         },
+        name::MAX_WAIT if params.max_wait.is_none() => "A job waits until it has the lock",
         name::MAX_WAIT => return format!("Clients wait for the lock for up to {value}"),
         name::RENEW_THRESHOLD => return format!("Holders renew when {value} of the lease is left"),
         name::WORK if a.work != b.work => return format!("Other clients work for {value}"),
@@ -196,6 +206,11 @@ fn find_choice_label(key: &str, keyword: &str) -> Option<&'static str> {
             Some(RenewRetry::Never) => "Never",
             Some(RenewRetry::Next) => "After one interval",
             Some(RenewRetry::Prompt) => "At once",
+        },
+        name::USING => match UsingMode::from_keyword(keyword)? {
+            UsingMode::Plain => "using()",
+            UsingMode::Retried => "using(), with your own retries",
+            UsingMode::Off => "Your own extend() loop",
         },
         name::WORKLOAD => workload_name(WorkloadKind::from_keyword(keyword)?),
         name::SCHEDULE => match JobTrigger::from_keyword(keyword)? {

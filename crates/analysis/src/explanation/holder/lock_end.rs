@@ -50,6 +50,7 @@ impl Holder<'_> {
             }
             (_, Some(EndingFault::OutdatedReplica(id))) => by(id, LockEnd::CopyExpired),
             (_, Some(EndingFault::Keepalive(id))) => by(id, LockEnd::KeepaliveTimeout),
+            (_, Some(EndingFault::NodeCheck(id))) => by(id, LockEnd::NodeFailed),
             (LockEndReason::Expired, _) => self.expiry(end, end.period?),
             (LockEndReason::StateLost, Some(EndingFault::Removal(id))) => {
                 match self.fault(id).fault.kind {
@@ -67,7 +68,9 @@ impl Holder<'_> {
                 LockEnd::Revoked(*self.fault(id)),
             ),
             // Only a fault ends a lock in these ways.
-            (LockEndReason::StateLost | LockEndReason::Revoked, _) => return None,
+            (LockEndReason::StateLost | LockEndReason::Revoked | LockEndReason::NodeFailed, _) => {
+                return None;
+            }
             (LockEndReason::Disconnected, _) => {
                 let exit = self.exit().or(self.stall());
                 self.ended(self.caused_by(exit), LockEnd::ConnectionClosed)

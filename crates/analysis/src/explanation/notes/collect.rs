@@ -64,7 +64,18 @@ pub(in crate::explanation) fn collect(
     if run.trace.outcome.ending == RunEndReason::Truncated {
         notes.list.push(Note::Truncated);
     }
-    notes.list.extend(Assumption::of_run(run, builder.budget).into_iter().map(Note::Assumption));
+
+    let assumptions = Assumption::of_run(run, builder.budget);
+    // A real server would start a second copy of the jobs that the run misses.
+    if assumptions.contains(&Assumption::OneCopyPerServer) {
+        notes.list.retain(|note| {
+            !matches!(
+                note,
+                Note::MissedJobs(_) | Note::Violation { property: Property::MissedJob, .. }
+            )
+        });
+    }
+    notes.list.extend(assumptions.into_iter().map(Note::Assumption));
     notes.list
 }
 

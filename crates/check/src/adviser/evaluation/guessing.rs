@@ -1,7 +1,8 @@
-//! Finds what a met requirement presumes about the user's client, although nobody has stated it.
+//! Finds what a met requirement presumes about the user's client and deployment, although nobody has stated it.
 
-use locksim_model::OutageMode;
 use locksim_model::limits::LimitValue;
+use locksim_model::service::ZooKeeper;
+use locksim_model::{OutageMode, ServiceKind};
 use locksim_params::library::{ConnectionProfile, Renewer};
 use locksim_params::{CONNECTION_KEYS, Key, Params, schema};
 
@@ -9,18 +10,51 @@ use super::Evaluation;
 use crate::adviser::requirement::Requirement;
 
 impl Evaluation {
+    /// Returns the fact about the deployment or the user's own code that is left open, and without which the
+    /// met `requirement` may be missed.
+    pub(super) fn deployment_guess(&self, requirement: Requirement) -> Option<&'static Key> {
+        let lock = &self.query.lock;
+        let deployment = lock.deployment;
+        let fails_with_built_in_tick = || {
+            let run = self.query.run().edit(|params| params.tick = Some(ZooKeeper::BUILT_IN_TICK));
+            self.required.measure(requirement, &run).fails()
+        };
+
+        let (key, is_guess) = match (lock.service, requirement) {
+            (ServiceKind::Kubernetes, Requirement::FailoverTime) => {
+                (&schema::STANDBY, deployment.has_standby.is_none())
+            }
+            (ServiceKind::ShedLock, Requirement::Skew) => (
+                &schema::SCHEDULED_JOBS,
+                deployment.scheduled_jobs.is_none() && deployment.scheduler_threads == 1,
+            ),
+            // Nothing but the user's own code can make a hand-written leader step down.
+            (ServiceKind::Redis | ServiceKind::Redlock, Requirement::Partition) => {
+                (&schema::ABORT, lock.library.is_none() && !lock.abort_on_lease_loss)
+            }
+            (ServiceKind::ZooKeeper, _) => {
+                (&schema::TICK, lock.tick.is_none() && fails_with_built_in_tick())
+            }
+            _ => return None,
+        };
+        if is_guess && (key.is_relevant)(lock) { Some(key) } else { None }
+    }
+
     /// Returns the settings of the connection and of the user's own renewal loop that are left open or
     /// may be another client's, and with whose other values the met `requirement` may be missed.
     pub(super) fn client_guesses(&self, requirement: Requirement) -> Vec<&'static Key> {
         let lock = &self.query.lock;
         let is_unlimited = self.has_value(requirement, LimitValue::Unbounded);
-        if is_unlimited || !self.query.run().setup().has_renewals() {
+        // Only ShedLock's connection can matter without a renewal, because a request can use up its lease.
+        if is_unlimited && lock.service != ServiceKind::ShedLock {
             return Vec::new();
         }
 
         let mut guesses = Vec::new();
         let is_fault = matches!(requirement, Requirement::Pause | Requirement::Outage);
-        if is_fault && lock.renewer() == Renewer::Application && lock.interval.is_none() {
+        let has_own_loop =
+            self.query.run().setup().has_renewals() && lock.renewer() == Renewer::Application;
+        if is_fault && has_own_loop && lock.interval.is_none() {
             guesses.push(&schema::INTERVAL);
         }
 

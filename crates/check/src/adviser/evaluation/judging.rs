@@ -6,7 +6,7 @@ use locksim_params::{CONNECTION_KEYS, Key, Value, schema};
 
 use super::Evaluation;
 use crate::adviser::coverage::UncheckedReason;
-use crate::adviser::requirement::Requirement;
+use crate::adviser::requirement::{LockOrigin, Measurement, RequiredValues, Requirement};
 use crate::adviser::status::{LockStatus, RequirementStatus, WarningPolicy};
 use crate::finding_id::FindingId;
 use crate::query::KeySet;
@@ -109,7 +109,10 @@ impl Evaluation {
             Requirement::Attempts => FindingId::AcquireTimeoutTooShort,
             Requirement::Period => FindingId::HoldLongerThanPeriod,
             Requirement::Skew => FindingId::SkewNotTolerated,
-            Requirement::FailoverTime if self.has_value(requirement, LimitValue::Unbounded) => {
+            Requirement::FailoverTime
+                if self.measurement(requirement).map(Measurement::simulated)
+                    == Some(LimitValue::Unbounded) =>
+            {
                 FindingId::LockNeverExpires
             }
             Requirement::FailoverTime => FindingId::FailoverTooSlow,
@@ -122,11 +125,20 @@ impl Evaluation {
         let lock = self.query.run();
         if lock.setup().profile().is_pooled() {
             FindingId::SharedConnection
+        } else if lock.params().counts_wait_against_lease() && self.keeps_lock_without_wait() {
+            FindingId::WaitConsumesLease
         } else if lock.setup().has_renewals() {
             FindingId::RenewalTooSlow
         } else {
             FindingId::LeaseShorterThanWork
         }
+    }
+
+    /// Returns whether a holder that acquires the lock at its first attempt keeps it if there is no fault.
+    fn keeps_lock_without_wait(&self) -> bool {
+        let required = RequiredValues { origin: LockOrigin::Simulation, ..self.required };
+        let pause = required.measure(Requirement::Pause, &self.query.run());
+        pause.limit.duration != LimitValue::Impossible
     }
 
     fn guesses_if_met(&self, requirement: Requirement) -> KeySet {
@@ -146,6 +158,7 @@ impl Evaluation {
             .keys()
             .filter(matters)
             .chain(self.client_guesses(requirement))
+            .chain(self.deployment_guess(requirement))
             .collect()
     }
 

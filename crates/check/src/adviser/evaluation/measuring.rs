@@ -2,16 +2,17 @@
 
 use std::cell::LazyCell;
 
+use locksim_analysis::bounds::BoundCause;
 use locksim_model::limits::LimitValue;
 use locksim_model::{Duration, JobTrigger};
 use locksim_params::library::LibraryId;
 use locksim_params::library::syntax::Unmodeled;
-use locksim_params::ranges;
+use locksim_params::{CacheScope, ranges, schema};
 
 use super::Evaluation;
-use crate::adviser::coverage::{UncheckedReason, skip_reason};
+use crate::adviser::coverage::{UncheckedReason, needs_shared_cache, skip_reason};
 use crate::adviser::requirement::{Measurement, RequiredValues, Requirement};
-use crate::adviser::tuning::{covered_hold, lease_to_hold_ratio};
+use crate::adviser::waiting::premature_timeout;
 
 /// The lifetime of the lock of `onOneServer()` (`CacheSchedulingMutex`).
 const LARAVEL_PERIOD_KEY: Duration = Duration::from_secs(3_600);
@@ -34,7 +35,9 @@ impl Evaluation {
             Ok(measurement) => self.measurements.push((requirement, measurement)),
             Err(reason) => {
                 self.skipped.push((requirement, reason));
-                self.required = self.required.waiving(requirement);
+                if !reason.is_about_deployment() {
+                    self.required = self.required.waiving(requirement);
+                }
             }
         }
     }
@@ -61,24 +64,18 @@ impl Evaluation {
         let may_be_job =
             query.unmodeled.contains(Unmodeled::Scheduler) && !query.lock.workload.repeats();
         let has_expiring_key = query.lock.library == Some(LibraryId::Laravel) && query.lock.once;
-        let outlasts_real_hold = || {
-            lease_to_hold_ratio(&lock) > 1
-                && required
-                    .measure(requirement, &lock.edit(|params| params.hold = covered_hold(&lock)))
-                    .fails()
-        };
 
         if measurement.limit.duration == LimitValue::Unknown
             && !required.is_refuted(requirement, &lock)
         {
-            Err(UncheckedReason::UnknownLimit)
+            Err(measurement
+                .bound
+                .map_or(UncheckedReason::UnknownLimit, |_| UncheckedReason::AttemptTimeout))
         } else if requirement == Requirement::Skew
             && has_expiring_key
             && required.late_start() >= Some(LARAVEL_PERIOD_KEY)
         {
             Err(UncheckedReason::PeriodKeyExpiry)
-        } else if requirement == Requirement::Skew && !measurement.fails() && outlasts_real_hold() {
-            Err(UncheckedReason::RenewalEndsHold)
         } else if requirement == Requirement::FailoverTime
             && measurement.fails()
             && self.recovers_on_schedule(&measurement)
@@ -86,6 +83,10 @@ impl Evaluation {
             Err(UncheckedReason::TimerAlignment)
         } else if requirement == Requirement::FailoverTime && may_be_job && !measurement.fails() {
             Err(UncheckedReason::Unmodeled(Unmodeled::Scheduler))
+        } else if requirement == Requirement::FailoverTime
+            && premature_timeout(&measurement).is_some()
+        {
+            Ok(measurement.missed())
         } else if has_unknown_work && depends_on_work() {
             Err(UncheckedReason::UnknownWork)
         } else if has_unknown_work
@@ -95,15 +96,67 @@ impl Evaluation {
             // The miss is certain, but perhaps only long work loses the lock without a fault.
             Ok(*with_brief_work)
         } else {
-            Ok(measurement)
+            self.doubt_about_deployment(requirement, &measurement).map_or(Ok(measurement), Err)
         }
+    }
+
+    /// Returns why a requirement that the lock's own settings meet may not be met where it runs.
+    fn doubt_about_deployment(
+        &self,
+        requirement: Requirement,
+        measurement: &Measurement,
+    ) -> Option<UncheckedReason> {
+        if measurement.is_met != Some(true) {
+            return None;
+        }
+
+        let lock = &self.query.lock;
+        let deployment = lock.deployment;
+        let excludes_others = matches!(
+            requirement,
+            Requirement::Work | Requirement::Skew | Requirement::Pause | Requirement::Outage
+        );
+        if excludes_others && needs_shared_cache(&self.query) {
+            return match deployment.cache {
+                None => Some(UncheckedReason::UnknownCache),
+                Some(CacheScope::Local | CacheScope::Process) => Some(UncheckedReason::LocalCache),
+                Some(CacheScope::Shared) => None,
+            };
+        }
+
+        let lacks_thread = (schema::SCHEDULED_JOBS.is_relevant)(lock)
+            && deployment.scheduled_jobs > Some(deployment.scheduler_threads);
+        let cause = measurement.bound.map(|bound| bound.cause);
+        match requirement {
+            Requirement::Skew if lacks_thread => Some(UncheckedReason::BusyScheduler),
+            Requirement::FailoverTime if cause == Some(BoundCause::PodReplacement) => {
+                Some(UncheckedReason::PodReplacement)
+            }
+            Requirement::FailoverTime if self.may_outlive_holder() => {
+                Some(UncheckedReason::UnknownWork)
+            }
+            _ => None,
+        }
+    }
+
+    /// Returns whether work of unknown duration can miss the failover time with a query that outlives its
+    /// client.
+    fn may_outlive_holder(&self) -> bool {
+        let lock = &self.query.lock;
+        let longest = RequiredValues { work: Some(*ranges::WORK.end()), ..self.required };
+        (schema::QUERY_CHECK.is_relevant)(lock)
+            && self.required.work.is_none()
+            && !longest.meets_failover_time(&self.query.run())
     }
 
     /// Returns whether a cron job's first scheduled run after its lease is soon enough. The limit
     /// itself also allows for an instance that is almost a period late.
     pub(in crate::adviser) fn recovers_on_schedule(&self, failover: &Measurement) -> bool {
         let run = failover.base.setup();
-        let is_aligned = run.workload.trigger() == Some(JobTrigger::Cron) && !run.has_renewals();
+        let is_aligned = run.workload.trigger() == Some(JobTrigger::Cron)
+            && !run.has_renewals()
+            && !run.jobs_wait_forever()
+            && failover.bound.is_none();
         if !is_aligned {
             return false;
         }

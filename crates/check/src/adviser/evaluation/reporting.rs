@@ -8,7 +8,7 @@ use locksim_params::{Value, schema};
 use locksim_view::Resource;
 
 use super::Evaluation;
-use crate::adviser::coverage::skip_reason;
+use crate::adviser::coverage::{needs_shared_cache, skip_reason};
 use crate::adviser::evidence::{Evidence, failing_run};
 use crate::adviser::finding::Finding;
 use crate::adviser::job_wait;
@@ -17,7 +17,7 @@ use crate::adviser::risks::risks;
 use crate::adviser::status::RequirementStatus;
 use crate::adviser::tuning::outlasts_release;
 use crate::finding_id::{FindingId, Severity};
-use crate::query::{CheckQuery, KeySet, RequirementKey, Store, differs_from_default};
+use crate::query::{CheckQuery, KeySet, Store, differs_from_default};
 
 /// The time for which a crashed holder can block the lock without a warning.
 const SLOW_FAILOVER: Duration = Duration::from_secs(3_600);
@@ -34,6 +34,12 @@ impl Evaluation {
             findings.extend(findings_without_run(query));
         }
         findings.extend(job_wait::repetition(query, self.provenance));
+        if needs_shared_cache(query) && query.lock.deployment.has_private_cache() {
+            findings.push(Finding::new(FindingId::LocalCache, None));
+        }
+        if query.unmodeled.contains(Unmodeled::IgnoredSetting) {
+            findings.push(Finding::new(FindingId::IgnoredSetting, None));
+        }
         if self.provenance.overrides_text {
             findings.push(Finding::new(FindingId::StatedValueDiffers, None));
         }
@@ -119,8 +125,13 @@ impl Evaluation {
             warnings.push(Finding::new(FindingId::SlowRelease, None));
         }
 
-        if self.can_wait_consume_lease() {
-            warnings.push(Finding::new(FindingId::WaitConsumesLease, None));
+        // Only a wait can put a limit on the work of a holder that renews.
+        let may_wait_too_long = lock.params().counts_wait_against_lease()
+            && !self.is_stated(Requirement::Work)
+            && self.limit(Requirement::Work).is_some();
+        if may_wait_too_long {
+            let finding = Finding::new(FindingId::WaitConsumesLease, None);
+            warnings.push(Finding { severity: Severity::Warning, ..finding });
         }
         warnings
     }
@@ -162,19 +173,6 @@ impl Evaluation {
             Resource::Effect => FindingId::NotIdempotent,
         };
         Some(Finding::new(id, Some(Evidence::of(&protection.base, protection.limit.witness))))
-    }
-
-    /// Returns whether the library counts a wait against the lease, and the longest wait leaves too
-    /// little of it for the stated pause.
-    fn can_wait_consume_lease(&self) -> bool {
-        let query = &self.query;
-        let wait = query.lock.tries.map(|tries| query.lock.retry * u64::from(tries - 1));
-        let pause = query.required_value(RequirementKey::Pause).unwrap_or_default();
-        query.counts_wait_against_lease()
-            && [&schema::TRIES, &schema::RETRY]
-                .iter()
-                .all(|key| !query.lacks(key) && !query.assumed.contains(key))
-            && wait.is_none_or(|wait| !wait.is_zero() && wait + pause >= query.lock.lease)
     }
 }
 

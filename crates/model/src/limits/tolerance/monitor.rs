@@ -57,11 +57,9 @@ impl Observer for LeaseMonitor {
             // A request that times out during the fault never makes the client a holder.
             EventKind::AcquireFailed { replies: 0, .. }
             | EventKind::JobSkipped { reason: SkipReason::ServiceUnavailable, .. }
-            | EventKind::Aborted { reason: AbortReason::AttemptsExhausted }
-                if self.ignores_late_replies || self.is_outage =>
-            {
-                Some(Kept)
-            }
+            | EventKind::Aborted {
+                reason: AbortReason::AttemptsExhausted | AbortReason::RequestFailed,
+            } if self.ignores_late_replies || self.is_outage => Some(Kept),
             EventKind::Aborted { .. }
             | EventKind::JobSkipped {
                 reason: SkipReason::LockDenied | SkipReason::ServiceUnavailable,

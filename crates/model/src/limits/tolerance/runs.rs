@@ -56,7 +56,8 @@ pub fn waiting_runs(lock: &Setup, is_outage: bool) -> Vec<Setup> {
         if workload.is_leader() {
             let at = Time::ZERO + interval * 2 + run.latency * 4;
             let shutdown = Fault::new(FaultKind::Shutdown, Target::Client(B), Extent::Forever);
-            return behind(run, B).with_faults([shutdown.with_start(Start::At(at))]);
+            let releasing = Setup { releases_at_shutdown: true, ..*run };
+            return behind(&releasing, B).with_faults([shutdown.with_start(Start::At(at))]);
         }
         let queued = behind(run, last_of_longest_queue(run));
         with_work_margin(&queued, lock, is_outage).unwrap_or(queued)

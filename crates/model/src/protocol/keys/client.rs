@@ -64,6 +64,7 @@ impl KeyLock {
                 && library.cleanup != CleanupPolicy::LeaveToExpire,
             ..rules
         };
+        let claims_period = rules.is_once_per_period && !options.is_blocking;
         KeyLock {
             id,
             options,
@@ -75,7 +76,7 @@ impl KeyLock {
             value: None,
             round: None,
             renew_at: None,
-            attempts_left: if options.is_blocking { rules.polling.max_attempts } else { None },
+            attempts_left: if claims_period { None } else { rules.polling.max_attempts },
             polling_drift: None,
             wait_deadline: None,
             error_deadline: None,
@@ -459,7 +460,7 @@ impl KeyLock {
 
         let time_left = match self.wait_deadline {
             Some(deadline) => deadline.since(now),
-            None if self.options.is_blocking => Duration::FOREVER,
+            None if self.options.is_blocking || self.options.job_waits => Duration::FOREVER,
             // A client that does not wait makes a single attempt.
             None => Duration::ZERO,
         };

@@ -102,6 +102,7 @@ pub struct KeyService {
     clock_resolution: Duration,
     max_latency: Duration,
     min_hold: Duration,
+    renewal_ends_min_hold: bool,
     /// The clients' clocks. Empty unless they determine when the lock expires.
     client_clocks: Vec<ClientClock>,
     /// The jumps of the clocks that a request reads before it arrives.
@@ -151,6 +152,7 @@ impl KeyService {
             max_latency: options.max_latency,
             subscribers: if client_rules.subscribes_to_release { Some(Vec::new()) } else { None },
             min_hold: if rules.enforces_min_hold { min_hold } else { Duration::ZERO },
+            renewal_ends_min_hold: rules.renewal_ends_min_hold(),
             client_clocks,
             clock_steps: Vec::new(),
             holder: None,
@@ -249,6 +251,9 @@ impl KeyService {
                 match &mut server.key {
                     Some(key) if is_renewable(key) => {
                         key.expires_at = new_expiry;
+                        if self.renewal_ends_min_hold {
+                            key.min_hold_until = Time::ZERO;
+                        }
                         let owner = key.client;
                         context.report(began(owner, LeaseOrigin::Renewal(request_sent_at)));
                         if owner != client {

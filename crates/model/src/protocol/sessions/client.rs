@@ -415,6 +415,15 @@ impl SessionLock {
 
     /// Handles a closed connection or an error reply.
     fn on_connection_error(&mut self, context: &mut Context) -> Option<LockEvent> {
+        let is_waiting = matches!(
+            self.state,
+            SessionState::Acquiring | SessionState::Queued | SessionState::Confirming
+        );
+        if is_waiting && self.rules.error_ends_wait && self.options.is_blocking {
+            self.state = SessionState::Lost;
+            self.renew_at = None;
+            return Some(LockEvent::WaitFailed(AbortReason::RequestFailed));
+        }
         if self.state != SessionState::Holding {
             return self.disconnect(context);
         }

@@ -1,6 +1,7 @@
 //! The server side of a session-based lock: a queue of clients whose sessions can expire.
 
 mod lock_delay;
+mod node_check;
 
 use crate::clock::{Clock, Ppm};
 use crate::context::Context;
@@ -30,6 +31,8 @@ struct Session {
     /// When the client sent a renewal that arrived after the deadline. The service rejects that
     /// renewal when it removes the session.
     late_renewal_sent_at: Option<Time>,
+    /// When the client's host counts as failed, if it is partitioned and the service checks hosts.
+    node_deadline: Option<Time>,
 }
 
 counters!(Session { deadline });
@@ -151,6 +154,7 @@ impl SessionService {
             self.lock_delay_until = None;
             self.hand_over(context);
         }
+        self.check_node(client, context);
         let expired = self
             .session(client)
             .filter(|session| self.rules.expiry_detected_at(session.deadline) <= now);
@@ -212,9 +216,13 @@ impl SessionService {
         self.resume_serving(context);
     }
 
-    fn close_connections(&self, context: &mut Context) {
+    fn close_connections(&mut self, context: &mut Context) {
         for session in &self.queue {
             context.send(SERVICE_NODE, Node::Client(session.client), Message::ConnectionClosed);
+        }
+        // Real waiters of such a service are in no queue, so one that has given up cannot be next.
+        if self.rules.error_ends_wait {
+            self.queue.truncate(self.holder_session().map_or(0, |_| 1));
         }
     }
 
@@ -249,6 +257,7 @@ impl SessionService {
         for index in 0..self.queue.len() {
             let client = self.queue[index].client;
             self.extend_session(client, LeaseOrigin::Restart, context);
+            self.schedule_node_check(client, context);
         }
         self.schedule_lock_delay_check(context);
         for (client, request, sent_at) in std::mem::take(&mut self.buffered_requests) {
@@ -311,6 +320,7 @@ impl SessionService {
             deadline,
             joined_at,
             late_renewal_sent_at: None,
+            node_deadline: None,
         });
         self.reschedule_lock_delay_check(context);
         self.schedule_expiry_check(client, deadline, context);

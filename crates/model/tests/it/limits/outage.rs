@@ -118,14 +118,14 @@ fn release_that_hangs_until_the_work_is_done_does_not_raise_the_outage_tolerance
 
 #[test]
 fn holder_that_the_shortest_outage_stops_tolerates_none() {
-    let lock = resolve_query("library=curator&work=300");
+    let lock = resolve_query("library=curator&abort=on&work=300");
     let limit = Limits::of(lock.setup()).outage(OutageMode::Refuse);
     assert_eq!(limit.duration, LimitValue::Finite(Duration::ZERO));
 }
 
 #[test]
 fn holder_that_tolerates_no_outage_of_one_form_tolerates_none_even_if_another_is_unknown() {
-    let limits = Limits::of(resolve_query("library=curator&lease=2&work=4").setup());
+    let limits = Limits::of(resolve_query("library=curator&abort=on&lease=2&work=4").setup());
     assert_eq!(limits.outage(OutageMode::Hang).duration, LimitValue::Unknown);
     let OutageLimit { mode, limit } = limits.worst_outage();
     assert_eq!((mode, limit.duration), (OutageMode::Refuse, LimitValue::Finite(Duration::ZERO)));

@@ -3,6 +3,7 @@
 //! The model's Kubernetes service is based on this library, so the timing is implemented in
 //! `crates/model/src/service/kubernetes.rs`. The validation rules come from `NewLeaderElector`.
 
+pub(super) mod caveats;
 pub(super) mod syntax;
 
 use locksim_model::protocol::{ClientConnection, RequestTimeout, Transport};
@@ -14,14 +15,13 @@ use super::{
     LibraryNote, LibrarySpec, LogMessage, NoteTopic, Remedy, Renewer, SymptomId, Unit, Variant,
 };
 use crate::schema::{DEADLINE, INTERVAL, LEASE, MANAGER, RELEASE, SHUTDOWN, STORAGE, WORKLOAD};
-use crate::{ConnectionParams, Params, ShutdownMode};
+use crate::{ConnectionParams, Params};
 
 /// The fields of `LeaderElectionConfig`. `None` corresponds to `auto` in a URL.
 struct Settings {
     lease_duration: Duration,
     renew_deadline: Option<Duration>,
     retry_period: Option<Duration>,
-    release_on_cancel: bool,
 }
 
 impl Settings {
@@ -30,7 +30,6 @@ impl Settings {
             lease_duration: params.lease,
             renew_deadline: params.deadline,
             retry_period: params.interval,
-            release_on_cancel: params.shutdown == ShutdownMode::Release,
         }
     }
 
@@ -38,7 +37,6 @@ impl Settings {
         setup.service = setup.service.with_lease(self.lease_duration);
         setup.deadline = self.renew_deadline;
         setup.interval = self.retry_period;
-        setup.releases_at_shutdown = self.release_on_cancel;
         abort_on(setup, AbortPolicy::OnLockLost);
     }
 
@@ -107,6 +105,8 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     source_url: "https://github.com/kubernetes/client-go/tree/master/tools/leaderelection",
     service: ServiceKind::Kubernetes,
     renewer: Renewer::Library,
+    reports_loss: true,
+    releases_at_shutdown: false,
     // These are the timing defaults of the core Kubernetes components.
     defaults: &[
         (&WORKLOAD, "leader"),

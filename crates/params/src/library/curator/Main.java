@@ -7,19 +7,17 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.framework.recipes.leader.LeaderLatch;
 import org.apache.curator.framework.recipes.leader.LeaderLatchListener;
 import org.apache.curator.framework.recipes.locks.InterProcessMutex;
-import org.apache.curator.framework.state.ConnectionState;
 import org.apache.curator.framework.state.ConnectionStateListener;
 import org.apache.curator.retry.ExponentialBackoffRetry;
 
 public class Main {
-    // region: mutex mutex-until-lost leader
+    // region: plain-mutex mutex leader
     static CuratorFramework connect(String servers) {
         CuratorFramework client = CuratorFrameworkFactory.builder()
             .connectString(servers)
@@ -32,35 +30,31 @@ public class Main {
     }
     // endregion
 
+    // region: plain-mutex
+
+    /** Nothing stops the work if the session expires. */
+    static void withPlainLock(CuratorFramework client, Runnable work) throws Exception {
+        var mutex = new InterProcessMutex(client, "/locks/report");
+        mutex.acquire();
+        try {
+            work.run();
+        } finally {
+            mutex.release();
+        }
+    }
+    // endregion
+
     // region: mutex
 
-    /** Stops on SUSPENDED, which comes before another process can acquire the lock. */
-    static void withLock(CuratorFramework client, Runnable work) throws Exception {
-        withLock(client, work, state -> !state.isConnected());
-    }
-    // endregion
-
-    // region: mutex-until-lost
-
     /**
-     * Keeps working while SUSPENDED. LOST comes a full session timeout later, when
-     * another process already holds the lock. Prefer `!state.isConnected()`.
+     * Stops on SUSPENDED, which comes before another process can acquire the lock.
+     * The work must stop when its thread is interrupted.
      */
-    static void withLockUntilLost(CuratorFramework client, Runnable work)
-            throws Exception {
-        withLock(client, work, state -> state == ConnectionState.LOST);
-    }
-    // endregion
-
-    // region: mutex mutex-until-lost
-
-    /** The work must stop when its thread is interrupted. */
-    static void withLock(CuratorFramework client, Runnable work,
-            Predicate<ConnectionState> stopsWork) throws Exception {
+    static void withLock(CuratorFramework client, Runnable work) throws Exception {
         var task = new FutureTask<Void>(work, null);
         // The mutex itself does not notice that its session has expired.
         ConnectionStateListener cancelOnLoss = (source, state) -> {
-            if (stopsWork.test(state)) {
+            if (!state.isConnected()) {
                 task.cancel(true);
             }
         };
@@ -132,13 +126,13 @@ public class Main {
         }
         Runnable work = Harness::work;
         switch (Harness.VARIANT) {
-            case "mutex", "mutex-until-lost" -> {
+            case "mutex", "plain-mutex" -> {
                 var mutex = new InterProcessMutex(client, warmUpPath);
                 mutex.acquire();
                 mutex.release();
                 Harness.serve(versions, Harness.VARIANT.equals("mutex")
                     ? () -> withLock(client, work)
-                    : () -> withLockUntilLost(client, work));
+                    : () -> withPlainLock(client, work));
             }
             case "leader" -> {
                 try (var latch = new LeaderLatch(client, warmUpPath)) {

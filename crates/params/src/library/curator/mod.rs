@@ -3,11 +3,12 @@
 //! The ZooKeeper client sleeps for a second before it retries the same server
 //! (`StaticHostProvider`). A latch gives up leadership when the connection is suspended, but keeps
 //! its znode (`LeaderLatch`, `handleStateChange`). Curator reports LOST only a full session timeout
-//! after SUSPENDED (`ConnectionStateManager`), so a client that keeps working until LOST overlaps
-//! with the next holder. The example client therefore stops on SUSPENDED, unless `abort` is off.
+//! after SUSPENDED (`ConnectionStateManager`). A mutex reacts to neither, so only a listener of the
+//! user's stops its work. With `abort`, that listener stops it on SUSPENDED.
 //! The client sleeps for 100 ms after it closes a socket
 //! (`ClientCnxnSocketNIO.cleanup`), and in real runs it reports SUSPENDED about 0.2 s after a pause.
 
+pub(super) mod caveats;
 pub(super) mod syntax;
 
 use locksim_model::protocol::{
@@ -36,7 +37,7 @@ impl Settings {
         Settings {
             session_timeout: params.lease,
             max_session_timeout: params.max_session,
-            tick_time: params.tick,
+            tick_time: params.tick_time(),
         }
     }
 
@@ -61,8 +62,8 @@ impl Settings {
                 let own = if client.checks_lease { client.abort } else { AbortPolicy::Never };
                 ClientSetup { abort: own.max(AbortPolicy::OnLockLost), ..client }
             });
+            abort_on(setup, AbortPolicy::OnLockLost);
         }
-        abort_on(setup, AbortPolicy::OnLockLost);
     }
 }
 
@@ -106,7 +107,9 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     source_url: "https://github.com/apache/curator",
     service: ServiceKind::ZooKeeper,
     renewer: Renewer::Library,
-    defaults: &[(&LEASE, "60"), (&ABORT, "on")],
+    reports_loss: true,
+    releases_at_shutdown: false,
+    defaults: &[(&LEASE, "60")],
     configure: |params, setup| Settings::from_params(params).configure(setup),
     connection: CONNECTION,
     rules: |_| Vec::new(),
@@ -115,9 +118,9 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
         Field::new("maxSessionTimeout", &MAX_SESSION, Unit::Millis),
         Field::new("tickTime", &TICK, Unit::Millis),
         Field::new(
-            "Stop the work on",
+            "ConnectionStateListener",
             &ABORT,
-            Unit::Choice(&[("off", "LOST"), ("on", "SUSPENDED")]),
+            Unit::Choice(&[("off", "none"), ("on", "stops the work on SUSPENDED")]),
         )
         .only_when(FieldCondition::NotLeader),
     ],
@@ -165,15 +168,11 @@ pub static EXAMPLE_CLIENT: ExampleClient = ExampleClient {
     file: "Main.java",
     template: include_str!("Main.java"),
     variants: &[
+        Variant { name: "plain-mutex", title: "InterProcessMutex", query: "lease=9" },
         Variant {
             name: "mutex",
             title: "InterProcessMutex that stops on SUSPENDED",
-            query: "lease=9",
-        },
-        Variant {
-            name: "mutex-until-lost",
-            title: "InterProcessMutex that works until LOST",
-            query: "lease=9&abort=off",
+            query: "lease=9&abort=on",
         },
         Variant { name: "leader", title: "LeaderLatch", query: "workload=leader&lease=9" },
     ],

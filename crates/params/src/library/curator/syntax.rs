@@ -64,7 +64,10 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
             &["curatorframeworkfactory.newclient(", "curatorframeworkfactory.builder("],
         )
         .usually_default(),
-        ExternalSetting::unless(&ABORT, &["leaderlatch("]).usually_default(),
+        ExternalSetting {
+            when: &["connectionstatelisten"],
+            ..ExternalSetting::unless(&ABORT, &["leaderlatch("]).usually_default()
+        },
     ],
     templates: &[
         Template::new(&LEASE, ".sessionTimeoutMs({})"),

@@ -9,6 +9,7 @@
 //! to a dead leader waits for the server's 7 s request timeout (`ServerConfig.ReqTimeout`). Without
 //! `DialKeepAliveTime`, gRPC never replaces a connection that has gone silent.
 
+pub(super) mod caveats;
 pub(super) mod syntax;
 
 use locksim_model::protocol::{
@@ -97,7 +98,7 @@ pub const UNMODELED_OPTIONS: &[&str] = &[
     "BackoffWaitBetween",
     "BackoffJitterFraction",
     "gRPC’s ConnectParams other than MaxDelay",
-    "a deadline on the context",
+    "a deadline on the context of a request",
 ];
 
 pub static LIBRARY: LibrarySpec = LibrarySpec {
@@ -108,6 +109,8 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     source_url: "https://github.com/etcd-io/etcd/tree/main/client/v3/concurrency",
     service: ServiceKind::Etcd,
     renewer: Renewer::Library,
+    reports_loss: true,
+    releases_at_shutdown: false,
     defaults: &[(&LEASE, "60")],
     configure: |params, setup| Settings::from_params(params).configure(setup),
     connection: CONNECTION,

@@ -1,11 +1,14 @@
 //! How etcd’s Go client is configured in code.
 
-use crate::library::syntax::Site::{Argument, Call, Named};
+use crate::library::syntax::Site::{Argument, Call, CallWithResultOf, Named};
 use crate::library::syntax::{
     ConfigSyntax, Derivation, Dialect, ExternalSetting, LockSyntax, OptionSyntax, Reach, Template,
     ValueSyntax,
 };
-use crate::schema::{LEASE, RECHECK, RECONNECT, SILENCE_TIMEOUT, WORKLOAD};
+use crate::schema::{LEASE, RECHECK, RECONNECT, RENEW, SILENCE_TIMEOUT, WORKLOAD};
+
+/// Evidence of a context with a deadline.
+const TIME_LIMITS: &[&str] = &[".withtimeout(", ".withdeadline("];
 
 pub static SYNTAX: ConfigSyntax = ConfigSyntax {
     package: &[".newmutex(", ".newlocker(", ".newelection("],
@@ -14,7 +17,7 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
         ..LockSyntax::new("concurrency.NewSession")
     }],
     blocking_calls: &[".lock(ctx", ".lock(context."],
-    time_limits: &[".withtimeout(", ".withdeadline("],
+    time_limits: TIME_LIMITS,
     excerpt_markers: &["concurrency.NewMutex", "concurrency.NewElection", "concurrency.WithTTL"],
     connections: &["clientv3.Config"],
     tuning: &[
@@ -72,6 +75,12 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
             &LEASE,
             ValueSyntax::Opaque("the session has the TTL of an existing lease"),
             &[Call("concurrency.WithLease")],
+        ),
+        OptionSyntax::new(
+            "WithContext",
+            &RENEW,
+            ValueSyntax::Opaque("the renewals end at the deadline of the session’s context"),
+            &[CallWithResultOf { call: "concurrency.WithContext", origins: TIME_LIMITS }],
         ),
         OptionSyntax::new(
             "NewMutex",

@@ -5,6 +5,7 @@
 //! `onOneServer` acquires a second lock for each scheduled minute and holds it for an hour
 //! (`CacheSchedulingMutex`).
 
+pub(super) mod caveats;
 pub(super) mod syntax;
 
 use locksim_model::protocol::{
@@ -68,6 +69,8 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     source_url: "https://github.com/laravel/framework/tree/13.x/src/Illuminate/Console/Scheduling",
     service: ServiceKind::Redis,
     renewer: Renewer::Application,
+    reports_loss: false,
+    releases_at_shutdown: true,
     defaults: &[(&WORKLOAD, "cron"), (&LEASE, "24h"), (&RELEASE, "naive")],
     configure: |params, setup| Settings::from_params(params).configure(setup),
     connection: CONNECTION,
@@ -103,8 +106,8 @@ pub static GUIDE: LibraryGuide = LibraryGuide {
         },
         LibraryNote {
             topic: NoteTopic::Change(&ONCE),
-            text: "All servers must share one cache. Up to at least Laravel 13.31, combining it with \
-                withoutOverlapping() occasionally skips a run on every server (issue 50330).",
+            text: "All servers must share one cache (cache=shared). Up to at least Laravel 13.31, combining \
+                it with withoutOverlapping() occasionally skips a run on every server (issue 50330).",
         },
         LibraryNote {
             topic: NoteTopic::Change(&LEASE),

@@ -1,8 +1,8 @@
 //! The `redlock` package for Node.js.
 //!
 //! `using` extends a lock when only `automaticExtensionThreshold` of its lease remains. It measures
-//! the lease from its first attempt (`src/index.ts`), so the example client makes a separate call
-//! for each attempt. `acquire` deletes the keys of failed attempts only after the last one, and does
+//! the lease from its first attempt (`src/index.ts`). A run does not show that, but the limits allow
+//! for it, unless the application makes a separate call for each attempt. `acquire` deletes the keys of failed attempts only after the last one, and does
 //! not check how long a grant took. After a pause, Node.js runs the timers of ioredis before it reads
 //! the socket, so a reply that has arrived still times out.
 //!
@@ -10,6 +10,7 @@
 //! after the lock's local expiry. An operation succeeds as soon as a majority of the servers agrees
 //! (`_attemptOperation`).
 
+pub(super) mod caveats;
 pub(super) mod syntax;
 
 use locksim_model::protocol::{
@@ -23,8 +24,11 @@ use super::{
     ConnectionSpec, ExampleClient, Field, FieldCondition, Language, LibraryGuide, LibraryId,
     LibraryNote, LibrarySpec, LogMessage, NoteTopic, Remedy, Renewer, SymptomId, Unit, Variant,
 };
-use crate::schema::{LEASE, NODES, RENEW, RENEW_THRESHOLD, RETRY, TRIES};
-use crate::{ConnectionParams, Params};
+use crate::schema::{LEASE, NODES, RENEW, RENEW_THRESHOLD, RETRY, TRIES, USING};
+use crate::{ConnectionParams, Params, RenewRetry, UsingMode, ranges};
+
+/// The default `retryJitter`.
+const RETRY_JITTER: Duration = Duration::from_millis(100);
 
 /// The options of `Redlock`, and how the application acquires the lock.
 struct Settings {
@@ -36,6 +40,7 @@ struct Settings {
     automatic_extension_threshold: Duration,
     /// Whether the application calls `using()`, which renews the lock, instead of `acquire()`.
     calls_using: bool,
+    using: UsingMode,
     servers: u8,
     command_timeout: Option<Duration>,
 }
@@ -47,7 +52,8 @@ impl Settings {
             retry_count: params.tries.map(|tries| tries.saturating_sub(1)),
             retry_delay: params.retry,
             automatic_extension_threshold: params.renew_threshold,
-            calls_using: params.renews(),
+            calls_using: params.renews() && params.using != UsingMode::Off,
+            using: params.using,
             servers: params.nodes,
             command_timeout: command_timeout(params.effective_connection()),
         }
@@ -64,24 +70,45 @@ impl Settings {
         // A timeout closes the connection, so the cleanup reaches only the other servers.
         let cleans_up =
             self.servers > 1 && (self.calls_using || setup.workload.kind().is_scheduled());
-        let last_retry =
-            self.command_timeout.filter(|timeout| self.automatic_extension_threshold > *timeout);
+        let has_own_loop = self.using == UsingMode::Off;
         setup.client_rules = ClientRules::Keys(KeyClientRules {
-            renewal_threshold: Some(self.automatic_extension_threshold),
+            renewal_threshold: if has_own_loop {
+                None
+            } else {
+                Some(self.automatic_extension_threshold)
+            },
             renewal_delay: Duration::from_millis(50),
-            retry_jitter: Some(Duration::from_millis(100)),
+            retry_jitter: Some(RETRY_JITTER),
             cleanup: if cleans_up {
                 CleanupPolicy::Background
             } else {
                 CleanupPolicy::LeaveToExpire
             },
             checks_validity: false,
-            last_retry_overrun: last_retry.unwrap_or_default(),
+            last_retry_overrun: self.last_retry_overrun(),
             awaits_all_servers: false,
             ignores_late_replies: self.command_timeout.is_some(),
             ..KeyClientRules::STANDARD
         });
-        abort_on(setup, AbortPolicy::OnLockLost);
+        if !has_own_loop {
+            abort_on(setup, AbortPolicy::OnLockLost);
+        }
+    }
+
+    /// Returns for how long the last extension of `using()` can outlast the lease. Unless they are
+    /// turned off, the library's retries also repeat that extension.
+    fn last_retry_overrun(&self) -> Duration {
+        let Some(timeout) = self.command_timeout else { return Duration::ZERO };
+        let last_try =
+            if self.automatic_extension_threshold > timeout { timeout } else { Duration::ZERO };
+        match self.using {
+            UsingMode::Plain => {
+                let retries = self.retry_count.unwrap_or(*ranges::TRIES.end());
+                last_try + (timeout + self.retry_delay + RETRY_JITTER) * retries.into()
+            }
+            UsingMode::Retried => last_try,
+            UsingMode::Off => Duration::ZERO,
+        }
     }
 
     fn rules(&self) -> Vec<Rule> {
@@ -107,15 +134,17 @@ const QUICK_RECONNECT: Duration = Duration::from_millis(100);
 
 /// The defaults of ioredis (`DEFAULT_REDIS_OPTIONS`), which queues commands while it reconnects.
 const CONNECTION: ConnectionSpec = ConnectionSpec {
-    defaults: |_| ConnectionParams {
+    defaults: |params| ConnectionParams {
+        renew_retry: if params.using == UsingMode::Off { Some(RenewRetry::Never) } else { None },
         request_timeout: Some(RequestTimeout::NONE),
         silence_timeout: Some(Duration::FOREVER),
         reconnect: Some(BACKOFF.longest),
         ..ConnectionParams::AUTO
     },
-    adapt: |_, settings, connection| {
-        let connection =
-            ClientConnection { renewal_retry: RenewalRetry::UntilExpiry, ..connection };
+    adapt: |params, settings, mut connection| {
+        if params.using != UsingMode::Off {
+            connection.renewal_retry = RenewalRetry::UntilExpiry;
+        }
         let longest = settings.reconnect.unwrap_or(BACKOFF.longest);
         let timeouts = connection.silence_timeout.zip(command_timeout(settings));
         let is_replaced_at_once = timeouts.is_some_and(|(silence, command)| silence <= command)
@@ -135,6 +164,7 @@ const CONNECTION: ConnectionSpec = ConnectionSpec {
         request_timeout: Some(RequestTimeout::After(Duration::from_millis(500))),
         silence_timeout: Some(Duration::from_millis(500)),
         reconnect: Some(QUICK_RECONNECT),
+        renew_retry: Some(RenewRetry::Prompt),
         ..ConnectionParams::AUTO
     },
     profiles: &[],
@@ -151,7 +181,7 @@ const BEHAVIOR: &str = "A waiter throws after retryCount retries, which takes ab
     failed renewal, even a denied one, and aborts the work only when one fails after the expiry, \
     which it never does without a commandTimeout. \
     using() also measures the duration from its first attempt, so it aborts after a long wait. Our \
-    example code and the model retry outside using().";
+    example code retries outside using().";
 
 pub const UNMODELED_OPTIONS: &[&str] = &[
     "driftFactor",
@@ -170,6 +200,8 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     source_url: "https://github.com/mike-marcacci/node-redlock",
     service: ServiceKind::Redlock,
     renewer: Renewer::Library,
+    reports_loss: true,
+    releases_at_shutdown: false,
     // The library has no default for `duration`, so the simulator's default lease is used.
     defaults: &[(&LEASE, "5"), (&TRIES, "11"), (&RETRY, "200"), (&NODES, "1")],
     configure: |params, setup| Settings::from_params(params).configure(setup),
@@ -180,7 +212,7 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
         Field::new("retryCount", &TRIES, Unit::Retries),
         Field::new("retryDelay", &RETRY, Unit::Millis),
         Field::new("Method", &RENEW, Unit::Choice(&[("auto", "acquire()"), ("on", "using()")]))
-            .only_when(FieldCondition::NotLeader),
+            .only_when(FieldCondition::LibraryRenews),
         Field::new(
             "Redis servers",
             &NODES,
@@ -209,7 +241,7 @@ pub static GUIDE: LibraryGuide = LibraryGuide {
         Remedy {
             name: "Switch to using()",
             problem_query: "lease=3&work=4&tries=100&scenario=normal",
-            change: &[(&RENEW, "on")],
+            change: &[(&RENEW, "on"), (&USING, "retried")],
         },
         Remedy {
             name: "Raise retryCount",
@@ -218,7 +250,7 @@ pub static GUIDE: LibraryGuide = LibraryGuide {
         },
         Remedy {
             name: "Raise automaticExtensionThreshold",
-            problem_query: "lease=4&renew=on&work=5&tries=100&scenario=custom&faults=pause:A:3:2",
+            problem_query: "lease=4&renew=on&using=retried&work=5&tries=100&scenario=custom&faults=pause:A:3:2",
             change: &[(&RENEW_THRESHOLD, "3")],
         },
     ],
@@ -229,14 +261,8 @@ pub static GUIDE: LibraryGuide = LibraryGuide {
             text: "Your handler must check signal.aborted before each write.",
         },
         LibraryNote {
-            topic: NoteTopic::Renewal,
-            text: "Retries set in the Redlock constructor also delay the abort after a lost lock.",
-        },
-        LibraryNote {
-            topic: NoteTopic::LongWait,
-            text: "using() measures the duration from its first attempt, so after a long wait it \
-                aborts the work, and with retryCount: -1 it never reports a lost lock. Set \
-                retryCount: 0 in the Redlock constructor, whose settings also apply to renewals, \
+            topic: NoteTopic::Change(&USING),
+            text: "Set retryCount: 0 in the Redlock constructor, whose settings also apply to renewals, \
                 and retry around the call, as the complete example does.",
         },
     ],
@@ -256,14 +282,19 @@ pub static EXAMPLE_CLIENT: ExampleClient = ExampleClient {
         Variant {
             name: "renewing",
             title: "using() on one server",
-            query: "lease=6&tries=200&renew=on",
+            query: "lease=6&tries=200&renew=on&using=retried",
         },
         Variant {
             name: "renewing",
             title: "using() on five servers",
-            query: "lease=6&tries=200&renew=on&nodes=5",
+            query: "lease=6&tries=200&renew=on&using=retried&nodes=5",
         },
-        Variant { name: "job", title: "A job on one server", query: "workload=cron&lease=5" },
+        Variant {
+            name: "job",
+            title: "A job with retryCount: 0",
+            query: "workload=cron&lease=5&tries=1",
+        },
+        Variant { name: "update", title: "A job that retries", query: "workload=cron&lease=5" },
         Variant {
             name: "once",
             title: "A job with one key per period",

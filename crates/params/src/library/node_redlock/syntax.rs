@@ -1,14 +1,14 @@
 //! How node-redlock is configured in code.
 
 use crate::library::schedulers;
-use crate::library::syntax::Site::{Argument, Call, Named, Positional, Property};
+use crate::library::syntax::Site::{Argument, Call, Mention, Named, Positional, Property};
 use crate::library::syntax::{
     ConfigSyntax, Dialect, ExternalSetting, LockSyntax, OptionSyntax, Reach, Site, Template,
     Unmodeled, ValueSyntax,
 };
 use crate::schema::{
-    Key, LEASE, NODES, RECONNECT, RENEW, RENEW_THRESHOLD, REQUEST_TIMEOUT, RETRY, SILENCE_TIMEOUT,
-    TRIES,
+    Key, LEASE, NODES, RECONNECT, RENEW, RENEW_RETRY, RENEW_THRESHOLD, REQUEST_TIMEOUT, RETRY,
+    SILENCE_TIMEOUT, TRIES, USING,
 };
 
 const EVIDENCE: &[&str] = &["redlock", ".using([", ".acquire(["];
@@ -49,6 +49,7 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
     tuning: &[
         (&REQUEST_TIMEOUT, "Pass commandTimeout: 500 and maxRetriesPerRequest: 0 to ioredis."),
         (&SILENCE_TIMEOUT, "Pass socketTimeout: 500 and connectTimeout: 500 to ioredis."),
+        (&RENEW_RETRY, "In your renewal loop, try again 0.5 s after a renewal that has failed."),
         (
             &RECONNECT,
             "Pass retryStrategy: () => 100 to ioredis, and state reconnect=0.1, because a function is not read.",
@@ -85,7 +86,8 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
             ],
         ),
         OptionSyntax::new("using()", &RENEW, ValueSyntax::Fixed("on"), &[Call(".using")]),
-        OptionSyntax::new("extend()", &RENEW, ValueSyntax::RENEWAL, &[Call(".extend")])
+        OptionSyntax::new("extend()", &RENEW, ValueSyntax::RENEWAL, &[Mention(".extend")])
+            .implying(&USING, "off")
             .reaching(Reach::Receiver),
         // With `using()`, the retries belong around the call.
         OptionSyntax {

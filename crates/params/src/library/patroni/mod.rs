@@ -14,6 +14,7 @@
 //! `fetch_node_status`). The validation rules come from `_validate_and_adjust_timeouts` in
 //! `config.py`.
 
+pub(super) mod caveats;
 pub(super) mod syntax;
 
 use locksim_model::protocol::{
@@ -26,7 +27,7 @@ use super::{
     ConnectionSpec, ExampleClient, Field, Language, LibraryGuide, LibraryId, LibraryNote,
     LibrarySpec, LogMessage, ManualRemedy, NoteTopic, Remedy, Renewer, SymptomId, Unit, Variant,
 };
-use crate::schema::{DEADLINE, INTERVAL, LEASE, RETRY_WORK, STORAGE, WORKLOAD};
+use crate::schema::{DEADLINE, INTERVAL, LEASE, RETRY_WORK, START_TIMEOUT, STORAGE, WORKLOAD};
 use crate::{ConnectionParams, Params};
 
 const MIN_TTL: Duration = Duration::from_secs(20);
@@ -142,13 +143,8 @@ const BEHAVIOR: &str = "The primary renews every loop_wait and demotes itself if
     for retry_timeout. Its last attempt can come 2.3 to 4.2 s sooner. Patroni adjusts settings \
     that violate its rules and logs a warning.";
 
-pub const UNMODELED_OPTIONS: &[&str] = &[
-    "failsafe_mode",
-    "watchdog.safety_margin",
-    "primary_start_timeout",
-    "primary_stop_timeout",
-    "member_slots_ttl",
-];
+pub const UNMODELED_OPTIONS: &[&str] =
+    &["failsafe_mode", "watchdog.safety_margin", "primary_stop_timeout", "member_slots_ttl"];
 
 pub static LIBRARY: LibrarySpec = LibrarySpec {
     id: LibraryId::Patroni,
@@ -158,6 +154,8 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     source_url: "https://github.com/patroni/patroni",
     service: ServiceKind::Etcd,
     renewer: Renewer::Library,
+    reports_loss: true,
+    releases_at_shutdown: true,
     defaults: &[
         (&WORKLOAD, "leader"),
         (&LEASE, "30"),
@@ -172,6 +170,7 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
         Field::new("ttl", &LEASE, Unit::WholeSeconds),
         Field::new("loop_wait", &INTERVAL, Unit::WholeSeconds),
         Field::new("retry_timeout", &DEADLINE, Unit::WholeSeconds),
+        Field::new("primary_start_timeout", &START_TIMEOUT, Unit::WholeSeconds),
     ],
     adjust: Some(adjust_timeouts),
     manages_storage: true,
@@ -221,10 +220,8 @@ pub static GUIDE: LibraryGuide = LibraryGuide {
                 rerouting take additional time, so subtract them from the limit that you enter.",
         },
         LibraryNote {
-            topic: NoteTopic::Failover,
-            text: "If only PostgreSQL crashes, Patroni first tries to restart it and waits up to \
-                primary_start_timeout (300 s by default). Lower that timeout to fit your failover \
-                time.",
+            topic: NoteTopic::Change(&START_TIMEOUT),
+            text: "A sooner failover can lose more commits, unless replication is synchronous.",
         },
         LibraryNote {
             topic: NoteTopic::ChildProcess,

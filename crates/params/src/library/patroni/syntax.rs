@@ -1,14 +1,58 @@
 //! How Patroni is configured in code.
 
-use crate::library::syntax::Site::{Entry, Mention, Named, Pair, PairExcept};
+use crate::library::syntax::Site::{Entry, Mention, Named, Pair, PairExcept, TopLevel};
 use crate::library::syntax::{
-    ConfigSyntax, Dialect, OptionSyntax, Template, Unmodeled, ValueSyntax,
+    ConfigSyntax, Dialect, OptionSyntax, Site, Template, Unmodeled, ValueSyntax,
 };
-use crate::schema::{DEADLINE, INTERVAL, LEASE, REQUEST_RETRIES};
+use crate::schema::{DEADLINE, INTERVAL, LEASE, REQUEST_RETRIES, STANDBY, START_TIMEOUT};
 
 /// The mappings that hold the dynamic configuration, in Patroni’s own file and in those of its
 /// Kubernetes operators.
 const PARENTS: &[&str] = &["dcs", "patroni", "dynamicConfiguration"];
+
+/// Evidence of Patroni’s own file, as opposed to the dynamic configuration by itself.
+const OWN_FILE: &[&str] = &["bootstrap:", "restapi:"];
+
+const START_TIMEOUTS: &[Site] = &[
+    Entry { name: "primary_start_timeout", parents: &[] },
+    Entry { name: "master_start_timeout", parents: &[] },
+];
+
+/// Returns `option` for the top level of the dynamic configuration.
+const fn at_top_level(option: OptionSyntax, sites: &'static [Site]) -> OptionSyntax {
+    OptionSyntax { sites, unless: OWN_FILE, ..option }
+}
+
+const TTL: OptionSyntax = OptionSyntax::new(
+    "ttl",
+    &LEASE,
+    ValueSyntax::SECONDS,
+    &[Entry { name: "ttl", parents: PARENTS }],
+)
+.zero_means("20");
+
+const LOOP_WAIT: OptionSyntax = OptionSyntax::new(
+    "loop_wait",
+    &INTERVAL,
+    ValueSyntax::SECONDS,
+    &[Entry { name: "loop_wait", parents: &[] }],
+)
+.zero_means("1");
+
+const RETRY_TIMEOUT: OptionSyntax = OptionSyntax::new(
+    "retry_timeout",
+    &DEADLINE,
+    ValueSyntax::SECONDS,
+    &[Entry { name: "retry_timeout", parents: PARENTS }],
+)
+.zero_means("3");
+
+const PRIMARY_START_TIMEOUT: OptionSyntax = OptionSyntax::new(
+    "primary_start_timeout",
+    &START_TIMEOUT,
+    ValueSyntax::SECONDS,
+    START_TIMEOUTS,
+);
 
 pub static SYNTAX: ConfigSyntax = ConfigSyntax {
     package: &["patroni", "loop_wait", "dcs:", "maximum_lag_on_failover"],
@@ -24,22 +68,50 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
                 &[Named("use_proxies")],
             )
         },
-        OptionSyntax::new(
-            "ttl",
-            &LEASE,
-            ValueSyntax::SECONDS,
-            &[Entry { name: "ttl", parents: PARENTS }],
+        TTL,
+        LOOP_WAIT,
+        RETRY_TIMEOUT,
+        PRIMARY_START_TIMEOUT,
+        at_top_level(TTL, &[TopLevel("ttl")]),
+        at_top_level(LOOP_WAIT, &[TopLevel("loop_wait")]),
+        at_top_level(RETRY_TIMEOUT, &[TopLevel("retry_timeout")]),
+        at_top_level(
+            PRIMARY_START_TIMEOUT,
+            &[TopLevel("primary_start_timeout"), TopLevel("master_start_timeout")],
+        ),
+        OptionSyntax::adding(
+            "a timeout at the top level",
+            Unmodeled::IgnoredSetting,
+            &[
+                TopLevel("ttl"),
+                TopLevel("loop_wait"),
+                TopLevel("retry_timeout"),
+                TopLevel("primary_start_timeout"),
+            ],
         )
-        .zero_means("20"),
-        OptionSyntax::new("loop_wait", &INTERVAL, ValueSyntax::SECONDS, &[Named("loop_wait")])
-            .zero_means("1"),
+        .requiring(OWN_FILE),
         OptionSyntax::new(
-            "retry_timeout",
-            &DEADLINE,
-            ValueSyntax::SECONDS,
-            &[Entry { name: "retry_timeout", parents: PARENTS }],
-        )
-        .zero_means("3"),
+            "pause",
+            &STANDBY,
+            ValueSyntax::Fixed("off"),
+            &[Pair { name: "pause", value: "true" }],
+        ),
+        OptionSyntax {
+            yields_to: &["pause"],
+            ..OptionSyntax::new(
+                "nofailover",
+                &STANDBY,
+                ValueSyntax::Opaque(
+                    "this member may not be promoted, and the others have files of their own",
+                ),
+                &[
+                    Pair { name: "nofailover", value: "true" },
+                    Pair { name: "nofailover", value: "True" },
+                    Pair { name: "failover_priority", value: "0" },
+                ],
+            )
+        },
+        OptionSyntax::adding("etcd", Unmodeled::EtcdV2, &[TopLevel("etcd")]),
         OptionSyntax {
             value: ValueSyntax::Switch(["off", "on"]),
             ..OptionSyntax::adding("failsafe_mode", Unmodeled::Failsafe, &[Named("failsafe_mode")])

@@ -1,11 +1,12 @@
 //! redis-py's `Lock`.
 //!
 //! A waiter retries at a fixed interval, `sleep`, without jitter (`lock.py`, `acquire`). It does
-//! not check how long a grant took to arrive. The example client renews from a separate thread, and
-//! only that variant confirms the lock before it works. A signal handler that exits raises its
+//! not check how long a grant took to arrive. With `abort`, the example client renews from a
+//! separate thread, and confirms the lock before it works. A signal handler that exits raises its
 //! exception inside `acquire`, before the code that would release the lock. In one real run, each
 //! attempt took about 8 ms longer than `sleep` and the round trip.
 
+pub(super) mod caveats;
 pub(super) mod syntax;
 
 use locksim_model::protocol::{
@@ -14,13 +15,12 @@ use locksim_model::protocol::{
 };
 use locksim_model::{AbortPolicy, ClientId, Duration, RenewalPolicy, Service, ServiceKind, Setup};
 
-use super::settings::abort_on;
 use super::{
     ConnectionProfile, ConnectionSpec, ExampleClient, Field, FieldCondition, Language,
     LibraryGuide, LibraryId, LibraryNote, LibrarySpec, LogMessage, NoteTopic, Remedy, Renewer,
     SymptomId, Unit, Variant,
 };
-use crate::schema::{LEASE, MAX_WAIT, RENEW, RETRY};
+use crate::schema::{ABORT, LEASE, MAX_WAIT, RENEW, RETRY};
 use crate::{ConnectionParams, Params, RenewRetry};
 
 /// The arguments of `Redis.lock()`.
@@ -46,17 +46,19 @@ impl Settings {
             service.polling.retry_delay = self.sleep;
             service.polling.max_wait = self.blocking_timeout;
         }
+        // A scenario can make client A an exception.
+        let client = setup.clients[ClientId::B];
         setup.client_rules = ClientRules::Keys(KeyClientRules {
             renewal_delay: Duration::from_millis(100),
             retry_jitter: Some(Duration::ZERO),
             polling_drift: Duration::from_millis(10),
             cleanup: CleanupPolicy::LeaveToExpire,
             is_interrupted_by_shutdown: true,
-            // The renewing variant checks its lease. A scenario can make client A an exception.
-            checks_validity: setup.clients[ClientId::B].renewal != RenewalPolicy::Never,
+            blocks_by_default: true,
+            checks_validity: client.renewal != RenewalPolicy::Never
+                && client.abort == AbortPolicy::OnLocalExpiry,
             ..KeyClientRules::STANDARD
         });
-        abort_on(setup, AbortPolicy::OnLocalExpiry);
     }
 }
 
@@ -118,7 +120,8 @@ const CONNECTION: ConnectionSpec = ConnectionSpec {
 const BEHAVIOR: &str = "Without a timeout, the lock never expires. It is renewed only when you \
     call reacquire(), which requires thread_local=False if you call it from another thread. A \
     scheduled job needs blocking=False. Otherwise, the second instance waits and then runs the job \
-    too. A waiter raises an exception while Redis is unavailable; the model assumes that you retry.";
+    too. Nothing tells a holder that its lock is lost, and a waiter raises an exception while Redis \
+    is unavailable.";
 
 pub const UNMODELED_OPTIONS: &[&str] = &[
     "extend()’s additional_time",
@@ -136,6 +139,8 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     source_url: "https://github.com/redis/redis-py/blob/master/redis/lock.py",
     service: ServiceKind::Redis,
     renewer: Renewer::Application,
+    reports_loss: false,
+    releases_at_shutdown: false,
     defaults: &[(&LEASE, "none"), (&RETRY, "100")],
     configure: |params, setup| Settings::from_params(params).configure(setup),
     connection: CONNECTION,
@@ -179,7 +184,7 @@ pub static GUIDE: LibraryGuide = LibraryGuide {
         Remedy {
             name: "Call reacquire()",
             problem_query: "lease=3&work=4&scenario=normal",
-            change: &[(&RENEW, "on")],
+            change: &[(&RENEW, "on"), (&ABORT, "on")],
         },
     ],
     outage_remedy: None,
@@ -202,8 +207,17 @@ pub static EXAMPLE_CLIENT: ExampleClient = ExampleClient {
     template: include_str!("main.py"),
     variants: &[
         Variant { name: "update", title: "A lock", query: "lease=5" },
-        Variant { name: "renewing", title: "A lock with reacquire()", query: "lease=6&renew=on" },
-        Variant { name: "job", title: "A job with blocking=False", query: "workload=cron&lease=5" },
+        Variant {
+            name: "renewing",
+            title: "A lock with reacquire()",
+            query: "lease=6&renew=on&abort=on",
+        },
+        Variant {
+            name: "job",
+            title: "A job with blocking=False",
+            query: "workload=cron&lease=5&max-wait=0",
+        },
+        Variant { name: "update", title: "A job that waits", query: "workload=cron&lease=5" },
         Variant {
             name: "once",
             title: "A job with one key per period",

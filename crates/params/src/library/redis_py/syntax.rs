@@ -135,7 +135,7 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
             ValueSyntax::Opaque(
                 "extend() adds to the remaining time unless you pass replace_ttl=True",
             ),
-            &[Call(".extend")],
+            &[Mention(".extend")],
         )
         .reaching(Reach::Receiver),
         OptionSyntax::adding(

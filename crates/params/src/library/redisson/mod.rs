@@ -9,13 +9,14 @@
 //! A waiter subscribes to the release, and otherwise sleeps for the TTL that it last saw
 //! (`RedissonLock.lock`). A command fails after its 3 s timeout, or after its last retry.
 
+pub(super) mod caveats;
 pub(super) mod syntax;
 
 use locksim_model::protocol::{
     CleanupPolicy, ClientConnection, ClientRules, KeyClientRules, ReconnectBackoff, RenewalRetry,
     RequestErrorPolicy, RequestTimeout, Transport,
 };
-use locksim_model::{AbortPolicy, ClientSetup, Duration, ServiceKind, Setup};
+use locksim_model::{Duration, ServiceKind, Setup};
 
 use super::{
     ConnectionProfile, ConnectionSpec, ExampleClient, Field, FieldCondition, Language,
@@ -51,13 +52,8 @@ impl Settings {
             is_reentrant: true,
             cleanup: CleanupPolicy::LeaveToExpire,
             subscribes_to_release: true,
-            reports_expiry: false,
+            blocks_by_default: true,
             ..KeyClientRules::STANDARD
-        });
-        // The watchdog tells the application nothing, so only a timer of its own stops a leader.
-        *setup = setup.map_clients(|_, client| match client.abort {
-            AbortPolicy::OnLockLost => ClientSetup { abort: AbortPolicy::Never, ..client },
-            AbortPolicy::Never | AbortPolicy::OnLocalExpiry => client,
         });
     }
 }
@@ -135,6 +131,8 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     source_url: "https://github.com/redisson/redisson",
     service: ServiceKind::Redis,
     renewer: Renewer::Library,
+    reports_loss: false,
+    releases_at_shutdown: false,
     defaults: &[(&LEASE, "30"), (&RENEW, "on")],
     configure: |params, setup| Settings::from_params(params).configure(setup),
     connection: CONNECTION,
@@ -204,7 +202,12 @@ pub static EXAMPLE_CLIENT: ExampleClient = ExampleClient {
             title: "lock() with a lease time",
             query: "lease=5&renew=off",
         },
-        Variant { name: "job", title: "A job with tryLock()", query: "workload=cron&lease=9" },
+        Variant {
+            name: "job",
+            title: "A job with tryLock()",
+            query: "workload=cron&lease=9&max-wait=0",
+        },
+        Variant { name: "watchdog", title: "A job with lock()", query: "workload=cron&lease=9" },
         Variant {
             name: "once",
             title: "A job with one key per period",

@@ -4,21 +4,21 @@
 //! renews from a separate goroutine. If tuned, it retries a failed renewal after 0.5 s. After many failures,
 //! go-redis tries to reconnect only once per second (`internal/pool`, `tryDial`).
 
+pub(super) mod caveats;
 pub(super) mod syntax;
 
 use locksim_model::protocol::{
     CleanupPolicy, ClientConnection, ClientRules, ExponentialBackoff, KeyClientRules,
     ReconnectBackoff, RenewalRetry, RequestTimeout, Resends, Transport,
 };
-use locksim_model::{AbortPolicy, Duration, Service, ServiceKind, Setup};
+use locksim_model::{Duration, Service, ServiceKind, Setup};
 
-use super::settings::abort_on;
 use super::{
     ConnectionProfile, ConnectionSpec, ExampleClient, Field, FieldCondition, Language,
     LibraryGuide, LibraryId, LibraryNote, LibrarySpec, LogMessage, NoteTopic, Remedy, Renewer,
     SymptomId, Unit, Variant,
 };
-use crate::schema::{LEASE, NODES, RENEW, RETRY, TRIES};
+use crate::schema::{ABORT, LEASE, NODES, RENEW, RETRY, TRIES};
 use crate::{ConnectionParams, Params, RenewRetry};
 
 /// The options of `NewMutex`, and the number of Redis servers.
@@ -54,7 +54,6 @@ impl Settings {
             cleanup: CleanupPolicy::Blocking,
             ..KeyClientRules::STANDARD
         });
-        abort_on(setup, AbortPolicy::OnLocalExpiry);
     }
 }
 
@@ -101,7 +100,8 @@ const CONNECTION: ConnectionSpec = ConnectionSpec {
 };
 
 const BEHAVIOR: &str = "A waiter returns an error when it runs out of attempts, after about 5 s \
-    by default. The lock is renewed only when you call Extend().";
+    by default. A job that calls Lock() instead of TryLock() waits too. The lock is renewed only \
+    when you call Extend(), and nothing stops a holder that has lost it.";
 
 pub const UNMODELED_OPTIONS: &[&str] = &[
     "WithRetryDelay",
@@ -122,6 +122,8 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     source_url: "https://github.com/go-redsync/redsync",
     service: ServiceKind::Redlock,
     renewer: Renewer::Application,
+    reports_loss: false,
+    releases_at_shutdown: false,
     defaults: &[(&LEASE, "8"), (&TRIES, "32"), (&RETRY, "150"), (&NODES, "1")],
     configure: |params, setup| Settings::from_params(params).configure(setup),
     connection: CONNECTION,
@@ -164,7 +166,7 @@ pub static GUIDE: LibraryGuide = LibraryGuide {
         Remedy {
             name: "Call Extend()",
             problem_query: "lease=3&work=4&tries=100&scenario=normal",
-            change: &[(&RENEW, "on")],
+            change: &[(&RENEW, "on"), (&ABORT, "on")],
         },
         Remedy {
             name: "Raise WithTries",
@@ -193,14 +195,19 @@ pub static EXAMPLE_CLIENT: ExampleClient = ExampleClient {
         Variant {
             name: "renewing",
             title: "Extend() on one server",
-            query: "lease=6&tries=200&renew=on",
+            query: "lease=6&tries=200&renew=on&abort=on",
         },
         Variant {
             name: "renewing",
             title: "Extend() on five servers",
-            query: "lease=6&tries=200&renew=on&nodes=5",
+            query: "lease=6&tries=200&renew=on&abort=on&nodes=5",
         },
-        Variant { name: "job", title: "A job with TryLock()", query: "workload=cron&lease=5" },
+        Variant {
+            name: "job",
+            title: "A job with TryLock()",
+            query: "workload=cron&lease=5&tries=1",
+        },
+        Variant { name: "update", title: "A job with Lock()", query: "workload=cron&lease=5" },
         Variant {
             name: "once",
             title: "A job with one key per period",

@@ -6,6 +6,7 @@
 //! `LockConfiguration`. Each statement runs in its own transaction (`JdbcTemplateStorageAccessor`),
 //! so it takes effect only if the reply to it arrives and the client commits.
 
+pub(super) mod caveats;
 pub(super) mod syntax;
 
 use locksim_model::protocol::{
@@ -18,7 +19,7 @@ use super::{
     ConnectionSpec, ExampleClient, Field, FieldCondition, Language, LibraryGuide, LibraryId,
     LibrarySpec, LogMessage, Remedy, Renewer, SymptomId, Unit, Variant,
 };
-use crate::schema::{DB_TIME, EVERY, HOLD, LEASE, RENEW, SCHEDULE, WORKLOAD};
+use crate::schema::{DB_TIME, EVERY, HOLD, LEASE, RENEW, SCHEDULE, TRIES, WORKLOAD};
 use crate::{ConnectionParams, Params};
 
 /// The attributes of `@SchedulerLock`, and the configuration of the lock provider.
@@ -91,7 +92,7 @@ const BEHAVIOR: &str = "Each instance makes one attempt when its schedule fires.
     almost a whole period. Only \
     KeepAliveLockProvider renews the lock, and it stops permanently after one failure. Set \
     usingDbTime(). Otherwise, a fast clock can expire the lock early. With it, the first renewal \
-    ends lockAtLeastFor, which the model leaves out, so keep that within half of lockAtMostFor. \
+    ends lockAtLeastFor, so keep that within half of lockAtMostFor. \
     The expiry is fixed before the statement is sent, so a slow one uses up lockAtMostFor. An \
     instance that stalls between its statement and COMMIT blocks all others, which is not modeled \
     either; limit that with idle_in_transaction_session_timeout.";
@@ -106,7 +107,9 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     source_url: "https://github.com/lukas-krecan/ShedLock",
     service: ServiceKind::ShedLock,
     renewer: Renewer::Component("KeepAliveLockProvider"),
-    defaults: &[(&WORKLOAD, "cron"), (&LEASE, "10m"), (&EVERY, "1h")],
+    reports_loss: false,
+    releases_at_shutdown: false,
+    defaults: &[(&WORKLOAD, "cron"), (&LEASE, "10m"), (&EVERY, "1h"), (&TRIES, "1")],
     configure: |params, setup| Settings::from_params(params).configure(setup),
     connection: CONNECTION,
     rules: |params| Settings::from_params(params).rules(),

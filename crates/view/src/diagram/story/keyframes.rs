@@ -220,7 +220,7 @@ fn classify_tenure_end(
         (LockEndReason::Released | LockEndReason::Deleted { .. }, _) => {
             keyframe.with_major_importance(KeyframeKind::Client)
         }
-        (LockEndReason::Expired | LockEndReason::Disconnected, _) => {
+        (LockEndReason::Expired | LockEndReason::Disconnected | LockEndReason::NodeFailed, _) => {
             keyframe.with_major_importance(KeyframeKind::LeaseExpiry)
         }
         (

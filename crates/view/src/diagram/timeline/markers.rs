@@ -19,6 +19,9 @@ const SEARCH_STEP: f64 = 2.0;
 /// How far a marker would rather move than leave its preferred row, or cover an arrow, in pixels.
 const DETOUR_COST: f64 = 14.0;
 
+/// The cost of a place before an earlier marker, which is better only than covering another marker.
+const LAST_RESORT_COST: f64 = 1e6;
+
 /// The farthest that a marker moves from its event, in pixels. If no place that near is free, it
 /// covers another shape, because it would otherwise point to the wrong event.
 const MAX_DISTANCE: f64 = 80.0;
@@ -62,7 +65,9 @@ impl StepMarker {
                     let rest_of_row = Rect { right: f64::INFINITY, ..candidate };
                     let is_early = earlier.iter().any(|marker| marker.area.intersects(rest_of_row));
                     let is_far = (candidate.center().x - event_x).abs() > MAX_DISTANCE;
-                    if cost >= lowest_cost || is_early || is_far {
+                    let cost = if is_early { cost + LAST_RESORT_COST } else { cost };
+                    let is_taken = earlier.iter().any(|marker| marker.area.intersects(candidate));
+                    if cost >= lowest_cost || is_taken || is_far {
                         continue;
                     }
 

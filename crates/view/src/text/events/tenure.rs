@@ -99,6 +99,7 @@ impl Narrator<'_> {
                     LockEndReason::Deleted { .. }
                     | LockEndReason::Released
                     | LockEndReason::Disconnected
+                    | LockEndReason::NodeFailed
                     | LockEndReason::ConnectionReused => {
                         format!("{} {delete} {client}’s key.", names(servers))
                     }
@@ -293,10 +294,16 @@ impl Narrator<'_> {
             LockEndReason::Expired | LockEndReason::Disconnected => {
                 (self.service_text.describe_expiry)(client)
             }
+            LockEndReason::NodeFailed => self.node_failure(client),
             LockEndReason::Revoked => {
                 format!("{client}’s lock is revoked.{unaware}")
             }
         }
+    }
+
+    fn node_failure(&self, client: ClientId) -> String {
+        let service = self.service_text.name;
+        format!("{service} declares {client}’s node failed, which ends its session.")
     }
 
     fn caption_tenure_end(
@@ -314,6 +321,7 @@ impl Narrator<'_> {
             (LockEndReason::Disconnected, _) => {
                 format!("{service} detects that {id}’s connection is gone.")
             }
+            (LockEndReason::NodeFailed, _) => self.node_failure(id),
             (LockEndReason::ConnectionReused, _) => {
                 format!("The pool hands out the connection that holds {id}’s lock.")
             }

@@ -3,6 +3,7 @@
 use locksim_analysis::annotation::{ReadRole, WorkAnnotation};
 use locksim_model::event::{AbortReason, SkipReason};
 use locksim_model::{ClientId, RenewalPolicy, StorageCheckKind, WorkloadKind};
+use locksim_params::library::LibraryId;
 
 use super::{Narrator, token_suffix};
 use crate::text::phrases::describe_lines;
@@ -73,7 +74,7 @@ impl Narrator<'_> {
                     format!("Client {me} steps down even though it still holds the lock.")
                 }
                 AbortReason::SteppedDown => format!("Client {me} steps down."),
-                AbortReason::AttemptsExhausted => {
+                AbortReason::AttemptsExhausted | AbortReason::RequestFailed => {
                     format!("Client {me} stops waiting, and its library reports the failure.")
                 }
                 AbortReason::SessionSuspended => {
@@ -101,12 +102,20 @@ impl Narrator<'_> {
                     }
                     SkipReason::LockDenied => "it cannot acquire the lock",
                     SkipReason::ServiceUnavailable => "it cannot reach the lock service",
-                    SkipReason::Busy => "it is still busy",
+                    SkipReason::Busy => self.busy_clause(),
                     SkipReason::LockLeaked => "its library still considers the lock held",
                     SkipReason::FixedDelay => "its fixed delay has not elapsed",
                 };
                 format!("Client {me} skips job {period} because {cause}.")
             }
+        }
+    }
+
+    fn busy_clause(&self) -> &'static str {
+        if self.params.library == Some(LibraryId::Laravel) {
+            "it is still busy (once the lock has expired, a real server starts a second copy)"
+        } else {
+            "it is still busy"
         }
     }
 
@@ -162,7 +171,7 @@ impl Narrator<'_> {
                 AbortReason::SessionEnded => {
                     format!("Client {me} loses its session and stops waiting.")
                 }
-                AbortReason::AttemptsExhausted => {
+                AbortReason::AttemptsExhausted | AbortReason::RequestFailed => {
                     format!("Client {me} gives up waiting for the lock.")
                 }
                 AbortReason::StorageTimeout => {

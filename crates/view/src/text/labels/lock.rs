@@ -220,6 +220,9 @@ pub fn tenure_end(run: &Run, tenure: &Tenure) -> Option<LabelVariants> {
         (LockEndReason::Disconnected, _) => {
             label_variants(["freed as the connection closes", "connection closes", "disconnected"])
         }
+        (LockEndReason::NodeFailed, _) => {
+            label_variants(["ended by the node’s health check", "node failed"])
+        }
         (LockEndReason::Deleted { by }, _) => vec![format!("deleted by {by}"), "deleted".into()],
         (
             LockEndReason::Revoked | LockEndReason::StateLost | LockEndReason::ConnectionReused,

@@ -36,6 +36,6 @@ pub static TEXT: ServiceText = ServiceText {
     describe_in_doubt: None,
     manual_unlock: Some("Destroy its session."),
     limits_caveat: Some(
-        "These limits assume that Consul waits twice the TTL before it invalidates a session, but it only guarantees one TTL.",
+        "Consul waits twice the TTL before it invalidates a session, and the limits rely on that, although it only guarantees one TTL.",
     ),
 };

@@ -61,8 +61,6 @@ pub struct ConnectionText {
     pub idle_check: &'static str,
     /// A sentence that says which of the server's settings time that mechanism.
     pub idle_check_settings: &'static str,
-    /// What the failover time assumes about that mechanism, with a final period.
-    pub idle_check_condition: &'static str,
     /// The connection pool that is usually in front of the service.
     pub pool: &'static str,
     /// The lock that ends with its transaction.
@@ -76,7 +74,6 @@ impl ServiceText {
             lock: "a lock on a connection",
             idle_check: "idle detection",
             idle_check_settings: "This is a setting of the server.",
-            idle_check_condition: "the holder’s connection is idle.",
             pool: "the connection pool",
             transaction_lock: "a transaction’s lock",
         })

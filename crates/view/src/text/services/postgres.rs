@@ -26,7 +26,6 @@ pub static TEXT: ServiceText = ServiceText {
         lock: "an advisory lock",
         idle_check: "TCP keepalive",
         idle_check_settings: "This is tcp_keepalives_idle + tcp_keepalives_count × tcp_keepalives_interval.",
-        idle_check_condition: "the holder runs no long query, and tcp_user_timeout is no longer than the TCP keepalive (which probes only an idle connection).",
         pool: "PgBouncer",
         transaction_lock: "pg_advisory_xact_lock",
     }),

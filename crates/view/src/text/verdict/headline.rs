@@ -2,7 +2,10 @@
 
 use std::ops::RangeInclusive;
 
-use locksim_analysis::explanation::{Explanation, Headline, LeaderCondition, Step, StepKind, Tone};
+use locksim_analysis::assumption::Assumption;
+use locksim_analysis::explanation::{
+    Explanation, Headline, LeaderCondition, Note, Step, StepKind, Tone,
+};
 use locksim_model::event::Period;
 use locksim_model::{ClientId, WorkloadKind};
 
@@ -35,7 +38,10 @@ impl VerdictWriter<'_> {
                 ", but nothing is lost"
             }
             (None, Unknown) | (Some(Tone::Safe | Tone::Failure), _) => "",
-            (None, _) => ", but a real client would time out",
+            (None, _) if explanation.notes.iter().any(is_stretched_timeout) => {
+                ", but a real client would time out"
+            }
+            (None, _) => ", but a real client may fare worse",
         };
         let headline = match (&explanation.headline, explanation.tone) {
             // The suffix already says what becomes of the other writes.
@@ -190,4 +196,8 @@ fn writes_are(clients: &[ClientId]) -> String {
         2 => format!("{} writes are", join_possessives(clients)),
         count => format!("Writes from {} clients are", spell_number(count)),
     }
+}
+
+fn is_stretched_timeout(note: &Note) -> bool {
+    matches!(note, Note::Assumption(Assumption::StretchedTimeout(_)))
 }

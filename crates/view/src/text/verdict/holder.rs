@@ -291,6 +291,7 @@ impl VerdictWriter<'_> {
                 connection.idle_check,
                 format_duration(self.setup.profile().keepalive())
             ),
+            LockEnd::NodeFailed => self.failed_node(holder, backend),
             LockEnd::ConnectionReused => {
                 format!(
                     "the lock belongs to a pooled connection, which the pool hands from {holder} to another client"
@@ -335,6 +336,13 @@ impl VerdictWriter<'_> {
             }
             LockEnd::ReleasedAtShutdown => format!("{holder} releases the lock as it exits"),
         }
+    }
+
+    fn failed_node(&self, holder: ClientId, backend: &str) -> String {
+        format!(
+            "after {}, {holder}’s node fails its health check, so {backend} ends the session, whatever is left of the lease",
+            format_duration(self.setup.profile().node_timeout().unwrap_or_default())
+        )
     }
 
     pub(super) fn lock_kept(&self, holder: ClientId, protection: Protection) -> String {

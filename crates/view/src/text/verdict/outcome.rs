@@ -92,6 +92,9 @@ impl VerdictWriter<'_> {
                     "{client}’s connection stays silent, and nothing replaces it, so it never acquires the lock"
                 )
             }
+            Rival::StopsAtError => {
+                format!("a waiter gives up at the first error, so {client} never acquires the lock")
+            }
             Rival::WaitsForever => format!("{client} requests the lock, but never succeeds"),
         }
     }

@@ -13,7 +13,7 @@ use crate::support::{Analyze as _, verdict_text};
 #[test]
 fn downtime_omits_causes_that_added_no_delay() {
     for query in [
-        "service=consul&workload=leader&lease=15&scenario=stop",
+        "service=consul&workload=leader&lease=15&scenario=stop&shutdown=release",
         "service=postgres&workload=leader&scenario=crash",
     ] {
         let explanation = explain(&run_query(query).analyzed());

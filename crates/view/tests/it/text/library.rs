@@ -13,9 +13,9 @@ fn snippet_substitutes_custom_values() {
         ("library=node-redlock&lease=30&retry=500&nodes=5", "retryCount: 10, retryDelay: 500"),
         ("library=curator&lease=70&max-session=70", "maxSessionTimeout=70000"),
         ("library=patroni&lease=56&deadline=23", "retry_timeout: 23"),
-        ("library=redis-py&workload=cron&lease=60", "acquire(blocking=False)"),
-        ("library=redisson&workload=cron", "lock.tryLock()"),
-        ("library=redis-py&lease=30&renew=on", "thread_local=False"),
+        ("library=redis-py&workload=cron&lease=60&max-wait=0", "acquire(blocking=False)"),
+        ("library=redisson&workload=cron&max-wait=0", "lock.tryLock()"),
+        ("library=redis-py&lease=30&renew=on&abort=on", "thread_local=False"),
     ] {
         let printed = library_config(parse_query(query).run()).expect(query);
         assert!(printed.is_code && printed.text.contains(line), "{query}: {}", printed.text);

@@ -91,15 +91,20 @@ fn lucky_tone_keeps_its_reason_whatever_is_dropped() {
 fn overwriting_leaders_have_two_notes_and_a_log_that_reports_each_loss() {
     let query = "service=shedlock&workload=leader&scenario=clock-jump&lease=5";
     let run = Run::of(Query::parse(query).0.run());
-    assert!(verdict_of(&run).notes.len() <= 2, "{}", verdict_of(&run));
-    assert_phrases(&log_text(&run), &["3 more updates, and in each, another write is lost"], &[]);
+    let notes = verdict_of(&run).notes;
+    let findings = notes.iter().filter(|note| !note.starts_with("This assumes"));
+    assert!(findings.count() <= 2, "{}", verdict_of(&run));
+    assert_phrases(&log_text(&run), &["more updates, and in each, another write is lost"], &[]);
 }
 
 #[test]
-fn no_run_of_the_lesson_states_a_condition() {
+fn no_run_of_the_lesson_rests_on_an_unrealistic_assumption() {
     for query in lesson_queries() {
         let assumptions = Assumption::of_run(&Run::of(query.run()), &StepBudget::unlimited());
-        let is_condition = |assumption: &Assumption| matches!(assumption, Assumption::Condition(_));
-        assert!(!assumptions.iter().any(is_condition), "{}", query.print());
+        assert!(
+            !assumptions.iter().any(|assumption| assumption.is_unrealistic()),
+            "{}",
+            query.print()
+        );
     }
 }

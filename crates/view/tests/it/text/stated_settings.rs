@@ -13,6 +13,7 @@ use locksim_view::text::settings::describe_setting;
 use locksim_view::text::{describe_non_defaults, format_exact, format_instant};
 
 /// Returns whether `sentence`, which is about the URL parameter `key`, is true of `setup`.
+#[expect(clippy::too_many_lines, reason = "one short arm for each key")]
 fn is_true(key: &str, sentence: &str, setup: &Setup) -> bool {
     let says = |text: &str| sentence.contains(text);
     let states = |value: Option<Duration>| {
@@ -85,6 +86,10 @@ fn is_true(key: &str, sentence: &str, setup: &Setup) -> bool {
         (name::SEED, _) => says(&setup.seed.to_string()),
         (name::TICK, Service::ZooKeeper(service)) => states(Some(service.tick)),
         (name::MAX_SESSION, Service::ZooKeeper(service)) => states(service.max_session),
+        (name::NODE_CHECK, _) => profile.node_timeout().is_none(),
+        (name::USING, _) => {
+            setup.client_rules.keys().renewal_threshold.is_none() == says("extend()")
+        }
         (name::LOCK_DELAY, _) => states(Some(profile.lock_delay())),
         (name::DB_TIME, _) => !profile.uses_client_clocks(),
         // A transaction keeps its connection, so the model leaves its pool out.

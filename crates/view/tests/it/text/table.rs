@@ -17,7 +17,7 @@ fn table_matches_expected_outcomes_with_default_durations() {
         (ServiceKind::Kubernetes, "safe lost lost safe lost safe lost safe safe"),
         (ServiceKind::Postgres, "safe safe safe safe safe safe safe safe lost"),
         (ServiceKind::ShedLock, "safe lost lost lost lost safe lost lost lost"),
-        (ServiceKind::Consul, "safe lost lost safe lost safe lost safe safe"),
+        (ServiceKind::Consul, "safe lost lost safe lost safe lost safe stuck"),
     ] {
         let lock = column_params(&Params::default(), service);
         let classes = |storage| {
@@ -29,7 +29,12 @@ fn table_matches_expected_outcomes_with_default_durations() {
             row,
             "{service:?}"
         );
-        assert!(classes(best_storage_check(&lock)).all(|class| class >= Protected), "{service:?}");
+        // No check in storage helps a waiter that gives up.
+        let mut protected = classes(best_storage_check(&lock)).zip(row.split(' '));
+        assert!(
+            protected.all(|(class, label)| class >= Protected || label == "stuck"),
+            "{service:?}"
+        );
     }
 }
 

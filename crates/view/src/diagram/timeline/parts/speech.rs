@@ -113,7 +113,7 @@ fn choose_bubble(frame: &Frame, client: &ClientAttempt, now: Time) -> Option<Spe
     if let Some((_, reason)) = client.aborted.filter(|&(at, _)| frame.has_reached(at)) {
         return Some(bubble(match reason {
             AbortReason::SteppedDown => BubbleKind::StepsDown,
-            AbortReason::AttemptsExhausted => BubbleKind::StopsWaiting,
+            AbortReason::AttemptsExhausted | AbortReason::RequestFailed => BubbleKind::StopsWaiting,
             AbortReason::StorageTimeout => BubbleKind::WriteUnacknowledged,
             AbortReason::LeaseCheckFailed
             | AbortReason::LockLost
