@@ -32,7 +32,7 @@ jobs:
     runs-on: ubuntu-latest
     continue-on-error: true
     container:
-      image: rust:1.95-bookworm
+      image: rust:1.100-bookworm
       options: --init --cap-add=SYS_PTRACE --shm-size=2g
     timeout-minutes: 60
     steps:

@@ -82,7 +82,7 @@ jobs:
     needs: site
     runs-on: ubuntu-latest
     container:
-      image: rust:1.95-bookworm
+      image: rust:1.100-bookworm
       options: --init --ipc=host
     timeout-minutes: 60
     env:
@@ -136,7 +136,7 @@ jobs:
         run: echo "url=$(npm config get registry)" >> "$GITHUB_OUTPUT"
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
           registry-url: ${{ steps.registry.outputs.url }}
       - run: tar --extract --file site.tar.gz ./lock-simulator.tgz
       - run: npm publish ./lock-simulator.tgz --access public --tag "$TAG" --provenance="$PROVENANCE"

@@ -50,7 +50,7 @@ jobs:
       # Only this step checks the advisories.
       - uses: EmbarkStudios/cargo-deny-action@v2
         with:
-          rust-version: 1.95.0
+          rust-version: 1.100.1
           arguments: --workspace --locked
 
   # The only release build on Linux. Later jobs test and publish its output.
@@ -110,7 +110,7 @@ jobs:
     needs: site
     runs-on: ubuntu-latest
     container:
-      image: rust:1.95-bookworm
+      image: rust:1.100-bookworm
       options: --init --ipc=host
     timeout-minutes: 60
     steps:
@@ -133,7 +133,7 @@ jobs:
     needs: site
     runs-on: ubuntu-latest
     container:
-      image: rust:1.95-bookworm
+      image: rust:1.100-bookworm
       options: --init --ipc=host
     timeout-minutes: 60
     steps:
@@ -151,7 +151,7 @@ jobs:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-latest
     container:
-      image: rust:1.95-bookworm
+      image: rust:1.100-bookworm
       options: --init --ipc=host
     timeout-minutes: 60
     steps:
@@ -166,7 +166,7 @@ jobs:
   servers:
     runs-on: ubuntu-latest
     container:
-      image: rust:1.95-bookworm
+      image: rust:1.100-bookworm
       options: --init --shm-size=2g
     timeout-minutes: 60
     steps:

@@ -24,7 +24,7 @@ pub fn json() -> String {
             .iter()
             .map(|line| format!("{}{}", nowrap_duration(&format_instant(line.at)), line.text))
             .collect();
-        let sha256 = format!("{:x}", Sha256::digest(steps.join("\n")));
+        let sha256 = hex::encode(Sha256::digest(steps.join("\n")));
         format!("  {}", json!({ "link": run.print(), "steps": steps.len(), "sha256": sha256 }))
     });
     format!("[\n{}\n]\n", entries.collect::<Vec<_>>().join(",\n"))

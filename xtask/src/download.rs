@@ -29,7 +29,7 @@ impl Archive {
         let file = scratch.path().join("archive");
         run_curl(log, cmd!(sh, "curl --fail --location --output {file} {url}"))?;
 
-        let actual = format!("{:x}", Sha256::digest(fs::read(&file)?));
+        let actual = hex::encode(Sha256::digest(fs::read(&file)?));
         ensure!(actual == *sha256, "its SHA-256 checksum is {actual}, but should be {sha256}");
 
         let tar = tar();

@@ -178,7 +178,7 @@ mod tests {
     fn serve(file: Vec<u8>, response: Response) -> Result<Archive> {
         let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?;
         let url = format!("http://{}/tool.tar.gz", listener.local_addr()?);
-        let sha256 = format!("{:x}", Sha256::digest(&file));
+        let sha256 = hex::encode(Sha256::digest(&file));
         thread::spawn(move || -> Result<()> {
             let (mut stream, _) = listener.accept()?;
             let mut request = BufReader::new(&stream).lines();

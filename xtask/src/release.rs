@@ -106,7 +106,7 @@ fn move_to_hashed_dir(sh: &Shell) -> Result<String> {
     for file in &files {
         hash.update(Sha256::digest(sh.read_binary_file(file)?));
     }
-    let folder = format!("app-{:.16x}", hash.finalize());
+    let folder = format!("app-{:.16}", hex::encode(hash.finalize()));
 
     let destination = sh.create_dir(Path::new("dist").join(&folder))?;
     for file in files {

@@ -44,13 +44,13 @@ impl Stamp {
         for path in &self.inputs {
             hash_path(path, &mut hasher)?;
         }
-        Ok(format!("{:x}", hasher.finalize()))
+        Ok(hex::encode(hasher.finalize()))
     }
 
     fn output_hash(&self) -> Result<String> {
         let mut hasher = Sha256::new();
         hash_path(&self.output, &mut hasher)?;
-        Ok(format!("{:x}", hasher.finalize()))
+        Ok(hex::encode(hasher.finalize()))
     }
 }
 

@@ -19,7 +19,7 @@ use crate::step::{optional_step, step};
 use crate::{cache, conda, version};
 
 /// The oldest Node.js major version that the tools and tests support.
-const MIN_NODE_VERSION: u32 = 20;
+const MIN_NODE_VERSION: u32 = 26;
 
 /// The version of Trunk. The checksums in [`trunk_release`] change with it.
 const TRUNK_VERSION: &str = "0.21.14";
@@ -74,7 +74,7 @@ fn trunk_release(os: &str, architecture: &str) -> Option<Archive> {
 pub fn wasm_bindgen(lock: &str) -> Result<Tool> {
     let version = version::from_lockfile(lock, "wasm-bindgen")
         .context("wasm-bindgen is missing from Cargo.lock")?;
-    let hash = format!("{:.8x}", Sha256::digest(include_str!("../bindgen/src/main.rs")));
+    let hash = hex::encode(&Sha256::digest(include_str!("../bindgen/src/main.rs"))[..4]);
     Ok(Tool {
         name: "wasm-bindgen",
         version: version.into(),
@@ -183,7 +183,7 @@ pub fn require_npm_packages(sh: &Shell, folder: &str) -> Result<()> {
 /// Installs the Python packages from a requirements file into the cache, and returns their
 /// directory.
 pub fn python_packages(sh: &Shell, requirements: &str) -> Result<PathBuf> {
-    let name = format!("python-{:.16x}", Sha256::digest(sh.read_file(requirements)?));
+    let name = format!("python-{:.16}", hex::encode(Sha256::digest(sh.read_file(requirements)?)));
     cache::get_or_install(&name, |root| {
         step(&format!("Installing {requirements}"), |log| {
             // pip checks each download against the hash in the index.

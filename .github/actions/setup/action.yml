@@ -12,12 +12,12 @@ runs:
     # The toolchain is pinned because a later release may add lints that fail the build.
     - shell: bash
       run: |
-        rustup toolchain install 1.95.0 --profile minimal --no-self-update
-        rustup default 1.95.0
+        rustup toolchain install 1.100.1 --profile minimal --no-self-update
+        rustup default 1.100.1
         echo "LOCK_SIMULATOR_CACHE=$RUNNER_TEMP/tools" >> "$GITHUB_ENV"
     - uses: actions/setup-node@v6
       with:
-        node-version: 22
+        node-version: 26
     - if: inputs.cache == 'true'
       uses: Swatinem/rust-cache@v2
       with:

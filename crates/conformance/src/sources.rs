@@ -91,6 +91,6 @@ impl ClientSources {
         for (name, text) in &self.files {
             hash.update([name, "\0", text, "\0"].concat());
         }
-        hash.finalize().iter().take(6).map(|byte| format!("{byte:02x}")).collect()
+        hex::encode(&hash.finalize()[..6])
     }
 }

@@ -79,7 +79,7 @@ pub async fn fuzz(options: CampaignOptions) -> Result<()> {
     finished.sort_by_key(|(index, _)| *index);
     let campaign = Campaign {
         seed: options.seed,
-        date: jiff::Zoned::now().date().to_string(),
+        date: jiff::ZonedDateTime::now().date().to_string(),
         seconds: elapsed.as_secs(),
         max_stall_ms,
         comment: String::new(),

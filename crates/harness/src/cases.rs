@@ -73,7 +73,7 @@ pub async fn run(selection: CaseSelection) -> Result<()> {
         };
         let workload = case.resolved().setup().workload.kind();
         let run = Measurement {
-            date: jiff::Zoned::now().date().to_string(),
+            date: jiff::ZonedDateTime::now().date().to_string(),
             versions: observation.versions,
             hash: Some(hash.clone()),
             messages: observation.messages,

@@ -31,7 +31,7 @@ pub fn optimize(sh: &Shell, modules: &[PathBuf], cache: &Path) -> Result<()> {
         jobs.push(Job {
             module,
             size: bytes.len(),
-            cache_path: cache.join(format!("{hash:x}.wasm")),
+            cache_path: cache.join(hex::encode(hash) + ".wasm"),
         });
     }
 

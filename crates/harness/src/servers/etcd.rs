@@ -107,7 +107,7 @@ impl Etcd {
         stream.read_to_string(&mut response).await?;
         let date = response.lines().find_map(|line| line.strip_prefix("Date: "));
         let date = date.context("etcd's response has no Date header")?;
-        Ok(jiff::fmt::rfc2822::parse(&date.replace("GMT", "+0000"))?.timestamp().into())
+        Ok(jiff::fmt::rfc2822::parse(&date.replace("GMT", "+0000"))?.timestamp().try_into()?)
     }
 
     /// Returns a numeric field of the oldest key that starts with `prefix`, if there is one.

@@ -1,10 +1,8 @@
 //! Rasterizes diagrams without a browser.
 
-use std::sync::Arc;
-
 use resvg::tiny_skia::{Pixmap, Transform};
 use resvg::usvg::fontdb::Database;
-use resvg::usvg::{Options, Tree};
+use resvg::usvg::{FontdbResolver, Options, Resolvers, Tree};
 
 /// Rasterizes an SVG using bundled fonts, so that the output is identical on every machine.
 ///
@@ -18,8 +16,8 @@ pub fn rasterize(svg: &str, (width, height): (u32, u32)) -> Pixmap {
     fonts.load_font_data(dejavu::sans_mono::regular().into());
     fonts.set_monospace_family("DejaVu Sans Mono");
     fonts.set_sans_serif_family("DejaVu Sans");
-    let options = Options { fontdb: Arc::new(fonts), ..Options::default() };
-    let tree = Tree::from_str(svg, &options).expect("the SVG is valid");
+    let resolvers = Resolvers { font: &FontdbResolver::new(|| fonts), ..Resolvers::default() };
+    let tree = Tree::from_str(svg, &Options::default(), &resolvers).expect("the SVG is valid");
     let mut pixels = Pixmap::new(width, height).expect("the size is nonzero");
     let scale_x = width as f32 / tree.size().width();
     let scale = Transform::from_scale(scale_x, height as f32 / tree.size().height());
