@@ -10,8 +10,6 @@ const isLinked = "linked" in document.documentElement.dataset;
 const isRunPage = chunk === "page";
 const theme = query.get("theme");
 if (theme === "light" || theme === "dark") document.documentElement.dataset.theme = theme;
-// Redirect legacy embed URLs to the figure page.
-if (isRunPage && ["on", "1", "true"].includes(query.get("embed"))) location.replace(`v1/${location.search}`);
 
 // Paper cannot be unfolded. A section that computes its content on demand would not be ready in time.
 addEventListener("beforeprint", () => {

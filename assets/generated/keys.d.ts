@@ -16,8 +16,6 @@ export interface Keys {
   "storage"?: "any" | "fencing" | "conditional" | "value" | "idempotent" | "transaction";
   /** Whether clients also send their fencing token with reads, so that storage records the token before the first write. */
   "fence-reads"?: boolean | "on" | "off";
-  /** @deprecated Use `fence-reads`. */
-  "mark"?: Keys["fence-reads"];
   /** The lease duration, in seconds. With `none`, a Redis key never expires. PostgreSQL has no lease. */
   "lease"?: string | number;
   /** The duration of the scenario’s fault, in seconds. */
@@ -26,20 +24,14 @@ export interface Keys {
   "pause-at"?: string | number;
   /** How the service fails in the `outage` scenario: requests hang until the outage ends, connections are reset and refused, the connections that it hits stay silent while new ones work afterward, or the servers restart and lose any state that they had not persisted. On the ideal connection of a run without `library` or connection settings, a request that hangs is never answered, and `drop` is the same as `hang`. */
   "outage-mode"?: "hang" | "refuse" | "drop" | "forget";
-  /** @deprecated Use `outage-mode`. */
-  "down"?: Keys["outage-mode"];
   /** Whether clients renew their lease while they work. `auto` follows the service’s standard client library. With `work`, a client stops renewing when it sends its write. In the `delay` scenario, `auto` does the same. If A works throughout a partition, it renews unless this is `off`. */
   "renew"?: "auto" | "on" | "off" | "work";
   /** Whether clients check their lease immediately before they write. */
   "check"?: boolean | "on" | "off";
   /** Whether clients abort their work as soon as they learn that their lease has expired. With redis-py, redsync, Redisson, ShedLock and Laravel, nothing else stops a holder, so this stands for a timer in your own code. With Curator’s mutex, it stands for a listener that stops the work on SUSPENDED. */
   "abort"?: boolean | "on" | "off";
-  /** @deprecated Use `abort`. */
-  "obey"?: Keys["abort"];
   /** Whether clients retry (at most twice) if they finish without a confirmed write. A leader that has stepped down campaigns again, any number of times. */
   "retry-work"?: boolean | "on" | "off";
-  /** @deprecated Use `retry-work`. */
-  "again"?: Keys["retry-work"];
   /** How long clients work between the read and the write, in seconds. For a leader, the minimum is 0.1. In the `overrun` scenario, A works for `pause` instead. It also does so for a single update in the `partition` scenario, unless `work` differs from its default. */
   "work"?: string | number;
   /** The time between two scheduled runs of a job, in seconds. */
@@ -74,20 +66,14 @@ export interface Keys {
   "faults"?: string | number;
   /** How client A behaves in the `custom` scenario. With `same`, it behaves like the other clients. With `checks`, it checks its lease before writing. With `works`, its work takes as long as `pause`. With `renews`, it works that long and also renews its lease. */
   "client-a"?: "same" | "checks" | "works" | "renews";
-  /** @deprecated Use `client-a`. */
-  "job"?: Keys["client-a"];
   /** When each client first requests the lock, in seconds. In the `late` scenario, B starts `pause` after A instead. */
   "starts"?: string | number;
   /** ZooKeeper’s `tickTime`, in seconds. `auto` is 2, as in the sample configuration. A server without the setting uses 3. */
   "tick"?: string | number;
   /** The maximum session timeout that ZooKeeper grants (`maxSessionTimeout`), in seconds. `auto` is 20 ticks. */
   "max-session"?: string | number;
-  /** @deprecated Use `max-session`. */
-  "maxsession"?: Keys["max-session"];
   /** How long a lock stays unavailable after its holder fails, in seconds. `auto` is 0 for Chubby and 15 for Consul. Consul’s Go client does not send a 0, so that is 15 too, and the shortest is 0.001. */
   "lock-delay"?: string | number;
-  /** @deprecated Use `lock-delay`. */
-  "lockdelay"?: Keys["lock-delay"];
   /** How long a Consul holder retries its watch after an error, before it reports the lock as lost, in seconds. That is `MonitorRetries` times `MonitorRetryTime` in Go, and 3 for `consul lock`. A holder also gives up when its renewals have failed for a whole TTL, and one that does not renew retries nothing. */
   "watch-retry"?: string | number;
   /** Whether a Consul session depends on the `serfHealth` check of its node, and so ends about 5 s after its host is partitioned or pauses. */
@@ -104,16 +90,12 @@ export interface Keys {
   "renew-retry"?: "auto" | "never" | "next" | "prompt";
   /** Whether ShedLock uses the database’s clock (`usingDbTime`) instead of each client’s clock. */
   "db-time"?: boolean | "on" | "off";
-  /** @deprecated Use `db-time`. */
-  "dbtime"?: Keys["db-time"];
   /** The pool mode of PgBouncer in front of PostgreSQL. `session` is equivalent to no pool. */
   "pool"?: "session" | "transaction";
   /** How long PostgreSQL keeps the connection to an unresponsive host open, in seconds: the TCP keepalive idle time plus all probes. */
   "keepalive"?: string | number;
   /** Whether a client that polls for the lock or reconnects gets worst-case backoff delays instead of random delays. A Kubernetes leader that pauses during a renewal and resumes after its deadline then also always steps down, even if the reply has arrived. */
   "worst-backoff"?: boolean | "on" | "off";
-  /** @deprecated Use `worst-backoff`. */
-  "unlucky"?: Keys["worst-backoff"];
   /** The number of Redlock servers. */
   "nodes"?: "1" | "3" | "5" | "7";
   /** How long Redis, Redlock and ShedLock clients wait between attempts, in milliseconds. Random jitter of up to 25% is added, unless the library has its own rule. */
@@ -146,8 +128,8 @@ export interface Keys {
   "standby"?: "auto" | "on" | "off";
   /** Patroni’s `primary_start_timeout`, in seconds: how long it tries to restart a PostgreSQL that has crashed before it fails over. */
   "start-timeout"?: string | number;
-  /** Whether all servers share the cache in which Laravel keeps its locks. The stores `file` and `array` are `local`, and so is `database` with SQLite, which a new project has. */
-  "cache"?: "auto" | "shared" | "local";
+  /** Whether all servers share the cache in which Laravel keeps its locks. The store `file` is `local`, and so is `database` with SQLite, which a new project has. `array` lasts only for one `process`. */
+  "cache"?: "auto" | "shared" | "local" | "process";
   /** The number of threads with which Spring runs ShedLock’s jobs (`spring.task.scheduling.pool.size`). */
   "scheduler-threads"?: string | number;
   /** The number of `@Scheduled` methods that share those threads. */
@@ -158,8 +140,6 @@ export interface Keys {
   "user-timeout"?: string | number;
   /** The point in the run that is shown, in seconds. */
   "t"?: string | number;
-  /** A legacy parameter that opens `v1/`, which shows only the figure. */
-  "embed"?: boolean | "on" | "off";
   /** The color theme. */
   "theme"?: "auto" | "light" | "dark";
   /** The controls that users of an embedded figure can see and change. */
@@ -170,14 +150,12 @@ export interface Keys {
   "state"?: boolean | "on" | "off";
   /** A question that stops playback until it is answered: which value is stored, who holds the lock, or whether an update is lost. */
   "quiz"?: string | number;
-  /** With `search`, the page searches for a fault that breaks the lock. The legacy value `lease` opens Check my lock with the run’s settings. */
+  /** With `search`, the page searches for a fault that breaks the lock. */
   "ask"?: string | number;
   /** Whether to show the failure map: the client’s pseudocode, and the pauses after each line that lose data. Scheduled jobs and leaders have no map. */
   "map"?: boolean | "on" | "off";
   /** Whether to show only what client A knows, hiding the other lanes, the pause and the verdict. */
   "client-view"?: boolean | "on" | "off";
-  /** @deprecated Use `client-view`. */
-  "veil"?: Keys["client-view"];
   /** Whether the run fills the screen, for presentations. */
   "present"?: boolean | "on" | "off";
   /** Whether the answer to the exercise is that it has no solution. */

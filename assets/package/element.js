@@ -1,7 +1,6 @@
 // The <lock-simulator> element. It writes the figure page into an iframe, because a CDN may not serve
 // HTML. It also loads packs on behalf of all frames, so that each pack is downloaded only once.
 import { FIGURE } from "build:figure";
-import ALIASES from "../generated/aliases.json";
 import SWITCHES from "../generated/switches.json";
 import { HAS_WEBASSEMBLY, NO_WEBASSEMBLY_TEXT } from "../webassembly.js";
 import STYLE from "./element.css";
@@ -15,8 +14,6 @@ const isKey = (name) =>
   !/^(on(?!ce$)|item|auto(?!play)|access|content|enter|export|input|spell|writing|(align|class|dir|draggable|hidden|id|inert|is|lang|loading|name|nonce|part|popover|role|slot|style|tabindex|title|translate|query|width|height)$)/.test(
     name,
   );
-
-const canonical = (name) => (Object.hasOwn(ALIASES, name) ? ALIASES[name] : name);
 
 // A switch attribute without a value means "on".
 const attributeValue = (name, value) => value || (SWITCHES.includes(name) ? "on" : "");
@@ -167,13 +164,8 @@ class LockSimulator extends Base {
 
   // Applies the current attribute values.
   #syncAttributes() {
-    const query = new URLSearchParams(
-      [...new URLSearchParams(this.getAttribute("query") ?? "")].map(([name, value]) => [canonical(name), value]),
-    );
-    for (const { name, value } of this.attributes)
-      if (isKey(name)) query.set(canonical(name), attributeValue(canonical(name), value));
-    // The legacy `embed` key would redirect the full simulator back to the figure.
-    query.delete("embed");
+    const query = new URLSearchParams(this.getAttribute("query") ?? "");
+    for (const { name, value } of this.attributes) if (isKey(name)) query.set(name, attributeValue(name, value));
     // Hugo's shortcode gives every untitled figure the same link, which says less than the default.
     const [linkText, fallback] = [this.querySelector("a")?.textContent ?? "", defaultTitle(query)];
     this.#caption.textContent = this.title || (fallback.startsWith(linkText) ? fallback : linkText);

@@ -208,7 +208,5 @@ if (isInElement) {
   if (HAS_WEBASSEMBLY) new WebAssembly.Module(Uint8Array.of(0, 97, 115, 109, 1, 0, 0, 0));
   if (document.styleSheets.length) notify("hello");
 } else {
-  const query = new URLSearchParams(savedRun?.getAttribute("content") ?? location.search);
-  query.delete("embed");
-  show(`${query}`);
+  show(`${new URLSearchParams(savedRun?.getAttribute("content") ?? location.search)}`);
 }

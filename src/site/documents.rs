@@ -9,7 +9,7 @@ use locksim_view::diagram::{Placement, Scene};
 use locksim_view::embed::Host;
 
 use super::guide::{HOST_POLICY, example_snippet};
-use super::reference::{aliases_table, attributes_table, events_table, grouped_keys_markdown};
+use super::reference::{attributes_table, events_table, grouped_keys_markdown};
 
 /// Returns the path and updated content of each Markdown document that has generated sections. Such
 /// a section lies between `<!-- name -->` and `<!-- end of name -->` markers. `root` is the
@@ -45,10 +45,7 @@ pub fn updated_documents(root: &Path) -> io::Result<Vec<(String, String)>> {
         fill("README.md", &[("element", snippet(Host::Html))])?,
         fill("docs/embedding.md", &embedding)?,
         fill("docs/teaching.md", &[("chapters", lecture_notes())])?,
-        fill(
-            "docs/links.md",
-            &[("keys", grouped_keys_markdown()), ("aliases", aliases_table().markdown())],
-        )?,
+        fill("docs/links.md", &[("keys", grouped_keys_markdown())])?,
     ])
 }
 

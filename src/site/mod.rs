@@ -73,7 +73,6 @@ pub fn generated_files(root: &Path) -> io::Result<Vec<(String, String)>> {
         .chain([("map.svg".into(), readme_map())])
         .chain([("keys.d.ts".into(), reference::TypeDeclarations.to_string())])
         .chain([("first-paint.js".into(), reference::FirstPaintScript.to_string())])
-        .chain([("aliases.json".into(), reference::key_aliases_json())])
         .chain([("switches.json".into(), reference::boolean_keys_json())])
         .chain([("colors.css".into(), locksim_view::diagram::palette::style_sheet())])
         .map(|(name, text)| (format!("assets/generated/{name}"), text));

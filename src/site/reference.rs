@@ -1,9 +1,6 @@
 //! The reference tables, in Markdown for `docs` and in HTML for the guide.
 
-use std::collections::BTreeMap;
-
 use askama::Template;
-use locksim_params::alias::{ALIASES, Scope};
 use locksim_params::{KEYS, PageKeys, ValueKind, schema};
 use locksim_view::course::LessonQuery;
 use serde_json::json;
@@ -41,13 +38,6 @@ pub fn boolean_keys_json() -> String {
     let keys = KEYS.iter().filter(|key| key.kind.parse("on").is_some());
     let names: Vec<&str> = keys.map(|key| key.name).chain([schema::FENCING_ALIAS]).collect();
     format!("{}\n", json!(names))
-}
-
-/// Returns a JSON object that maps the old name of each renamed URL parameter to its current name.
-pub fn key_aliases_json() -> String {
-    let keys = ALIASES.iter().filter(|alias| alias.scope == Scope::Key);
-    let aliases: BTreeMap<_, _> = keys.map(|alias| (alias.old, alias.current)).collect();
-    format!("{}\n", json!(aliases))
 }
 
 /// A reference table. In the text of its cells, backticks mark code.
@@ -104,7 +94,7 @@ pub const KEY_GROUPS: [KeyGroup; 8] = [
     },
     KeyGroup {
         title: "Display",
-        keys: "map compare t client-view theme controls explanation state present embed",
+        keys: "map compare t client-view theme controls explanation state present",
     },
     KeyGroup { title: "Questions and exercises", keys: "quiz ask exercise impossible" },
 ];
@@ -127,20 +117,6 @@ pub fn grouped_keys_markdown() -> String {
         format!("## {}\n\n{}", group.title, table_of_keys(std::slice::from_ref(group)).markdown())
     });
     sections.join("\n")
-}
-
-/// Returns the table of old parameter names and values that URLs may still use.
-pub fn aliases_table() -> Table {
-    let rows = ALIASES.iter().map(|alias| {
-        let scope = match alias.scope {
-            Scope::Key => "key",
-            Scope::Requirement => "key of `check.html`",
-            Scope::Fault => "fault",
-            Scope::Value => "value",
-        };
-        vec![format!("`{}`", alias.old), format!("`{}`", alias.current), scope.into()]
-    });
-    Table { head: &["old", "current", "kind"], rows: rows.collect() }
 }
 
 /// Returns the table of custom element attributes that are not URL parameters.

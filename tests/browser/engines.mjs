@@ -289,6 +289,34 @@ for (const name of (process.env.ENGINES ?? "firefox,webkit").split(",")) {
       assert.deepEqual(loaded, []);
     });
 
+    const solveWithPause = async (seconds) => {
+      const duration = await find("input[aria-label='Duration in seconds']");
+      await duration.sendKeys(Key.chord(Key.CONTROL, "a"));
+      await duration.sendKeys(seconds, Key.ENTER);
+      await expectText(".cap", "Solved.");
+    };
+
+    test("a solution is saved, on the site and in the offline file", async () => {
+      const offline = new URL("../../dist/lock-exercises.html", import.meta.url).href;
+      for (const address of [`${siteUrl}exercises.html`, offline]) {
+        await page.get(address);
+        await solveWithPause("8");
+        await page.get(address);
+        await expectText("#title", "Beat the check");
+        await expectText(".submission summary", "1 of 13 solved");
+        await page.executeScript(() => localStorage.clear());
+      }
+    });
+
+    test("a sandboxed frame lists a solution, and says that it cannot save it", async () => {
+      const html = `<iframe src="${siteUrl}lock-exercises.html" sandbox="allow-scripts" width="900" height="700"></iframe>`;
+      await page.get(`http://localhost:${site.address().port}/page?${new URLSearchParams({ html })}`);
+      await page.switchTo().frame(0);
+      await solveWithPause("8");
+      await expectText(".submission summary", "1 of 13 solved");
+      await expectText(".notice.saving", "does not let this page save");
+    });
+
     test("an element on another site shows its run and obeys the player API", async () => {
       const html = `<script type="module" src="${siteUrl}v1/embed.js"></script><lock-simulator></lock-simulator>`;
       await page.get(`http://localhost:${site.address().port}/page?${new URLSearchParams({ html })}`);

@@ -3,6 +3,8 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use walkdir::{DirEntry, WalkDir};
+
 fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))
 }
@@ -10,10 +12,11 @@ fn root() -> &'static Path {
 /// Returns `path` and everything below it, except build output and downloaded packages.
 fn walk(path: &Path) -> Vec<PathBuf> {
     let ignored = ["target", "dist", "node_modules", ".git"];
-    let entries = fs::read_dir(path).into_iter().flatten();
-    let children = entries.map(|entry| entry.expect("the directory is readable").path());
-    let kept = children.filter(|child| !ignored.iter().any(|name| child.ends_with(name)));
-    kept.flat_map(|child| walk(&child)).chain([path.into()]).collect()
+    let is_kept = |entry: &DirEntry| {
+        entry.depth() == 0 || !ignored.iter().any(|name| entry.file_name() == *name)
+    };
+    let entries = WalkDir::new(path).into_iter().filter_entry(is_kept);
+    entries.map(|entry| entry.expect("the directory is readable").into_path()).collect()
 }
 
 /// Asserts that no line of Rust code under `path` violates `rule`, ignoring comments and unit

@@ -8,6 +8,7 @@ use std::fs;
 use std::path::Path;
 
 use syn::{Item, UseTree};
+use walkdir::WalkDir;
 
 /// A module path relative to the crate root, such as `["limits", "margin"]` for
 /// `crate::limits::margin`.
@@ -17,20 +18,20 @@ type ModulePath = Vec<String>;
 /// written in the `use` item.
 type Imports = BTreeMap<ModulePath, Vec<(String, ModulePath)>>;
 
-fn read_imports(path: &Path, module: ModulePath, imports: &mut Imports) {
-    let name = path.file_stem().expect("the path has a file name").to_string_lossy().into_owned();
-    if path.is_dir() {
-        for entry in fs::read_dir(path).expect("the directory is readable") {
-            let child = entry.expect("the directory is readable").path();
-            let stem =
-                child.file_stem().expect("the path has a file name").to_string_lossy().into_owned();
-            let is_module_root = ["mod", "lib", "main"].contains(&stem.as_str());
-            let inner = module.iter().cloned().chain((!is_module_root).then_some(stem)).collect();
-            read_imports(&child, inner, imports);
+fn read_imports(sources: &Path) -> Imports {
+    let mut imports = Imports::new();
+    for entry in WalkDir::new(sources) {
+        let path = entry.expect("the directory is readable").into_path();
+        if path.extension().is_none_or(|extension| extension != "rs") {
+            continue;
         }
-    } else if path.extension().is_some_and(|it| it == "rs") {
-        let text = fs::read_to_string(path).expect("the file is readable");
-        let file = syn::parse_file(&text).unwrap_or_else(|error| panic!("{name}: {error}"));
+
+        let own_path = path.strip_prefix(sources).expect("the file is a source").with_extension("");
+        let names = own_path.iter().map(|name| name.to_string_lossy().into_owned());
+        let module =
+            names.filter(|name| !["mod", "lib", "main"].contains(&name.as_str())).collect();
+        let text = fs::read_to_string(&path).expect("the file is readable");
+        let file = syn::parse_file(&text).unwrap_or_else(|error| panic!("{path:?}: {error}"));
         let file_imports = imports.entry(module).or_default();
         for item in file.items {
             if let Item::Use(item) = item {
@@ -38,6 +39,7 @@ fn read_imports(path: &Path, module: ModulePath, imports: &mut Imports) {
             }
         }
     }
+    imports
 }
 
 fn flatten(tree: &UseTree, mut path: ModulePath, into: &mut Vec<(String, ModulePath)>) {
@@ -105,8 +107,7 @@ fn source_files_have_no_import_cycles() {
     let crates = crates.map(|entry| entry.expect("the directory is readable").path());
     let mut found = BTreeMap::new();
     for package in crates.chain([root.into(), root.join("xtask")]) {
-        let mut imports = Imports::new();
-        read_imports(&package.join("src"), Vec::new(), &mut imports);
+        let imports = read_imports(&package.join("src"));
         found.insert(package, files_in_cycles(&imports));
     }
     found.retain(|_, files| !files.is_empty());

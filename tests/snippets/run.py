@@ -14,6 +14,7 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 from http.client import HTTPResponse
 from pathlib import Path
+from typing import ClassVar
 
 import boto3
 import psycopg2
@@ -177,7 +178,7 @@ class Etcd(VersionCheck, unittest.TestCase):
 
     def test_special_characters_and_empty_text_are_preserved(self):
         for text in ["""-x "a" 'b' \\n $HOME %s é\t\n\ndel report/7""", ""]:
-            self.assertTrue(self.write(lambda _: text))
+            self.assertTrue(self.write(lambda _, text=text: text))
             self.assertTrue(self.write(lambda body: body))
             self.assertEqual(self.stored(), text)
 
@@ -234,7 +235,7 @@ class S3(AwsWriter, unittest.TestCase):
 
 class IdempotentReceiver(unittest.TestCase):
     recipe = "idempotency-key.sql"
-    payment = {"key": "invoice-4711", "invoice": 4711, "amount": 900}
+    payment: ClassVar = {"key": "invoice-4711", "invoice": 4711, "amount": 900}
 
     def setUp(self):
         reset_database(self.recipe)

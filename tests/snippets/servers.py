@@ -58,7 +58,7 @@ def start_etcd():
 
 
 def start_postgres():
-    port, bin_dir, data = free_port(), sorted(glob("/usr/lib/postgresql/*/bin"))[-1], temp_dir()
+    port, bin_dir, data = free_port(), max(glob("/usr/lib/postgresql/*/bin")), temp_dir()
     # PostgreSQL refuses to run as root.
     user = "postgres" if os.getuid() == 0 else None
     if user:

@@ -12,7 +12,7 @@ const FEATURES = BulkMemory | BulkMemoryOpt | MutableGlobals | NontrappingFPToIn
 
 binaryen.setOptimizeLevel(2);
 binaryen.setShrinkLevel(2);
-for (const files = process.argv.slice(2); files.length; ) {
+for (const files = process.argv.slice(2); files.length;) {
   const [input, output] = files.splice(0, 2);
   const module = binaryen.readBinary(readFileSync(input), FEATURES);
   module.optimize();

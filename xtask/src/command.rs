@@ -169,7 +169,7 @@ impl Suite {
                 "slow",
                 "The prerendered site, the architecture rules, the splitter and the slow tests",
             ),
-            Suite::Lints => ("lints", "rustfmt, Clippy, rustdoc, Biome and tsc"),
+            Suite::Lints => ("lints", "rustfmt, Clippy, rustdoc, Biome, tsc, Ruff and mypy"),
             Suite::Dependencies => ("dependencies", "Dependency licenses, sources and notices"),
             Suite::Build => ("build", "The release build in dist/, which the next two suites test"),
             Suite::Chromium => ("chromium", "Browser tests in Chromium"),

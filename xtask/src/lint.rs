@@ -3,13 +3,14 @@
 use std::path::Path;
 
 use anyhow::{Result, ensure};
+use walkdir::WalkDir;
 use xshell::{Shell, cmd};
 
 use crate::site::{PREVIEW_RUSTFLAGS, RUSTFLAGS_VAR};
 use crate::step::{Log, step};
 use crate::tools::{self, WASM_TARGET};
 
-/// Checks the Rust code, the scripts and the styles.
+/// Checks the Rust and Python code, the scripts and the styles.
 pub fn run(sh: &Shell) -> Result<()> {
     tools::require_linters(sh)?;
     tools::require_wasm_target(sh)?;
@@ -18,7 +19,24 @@ pub fn run(sh: &Shell) -> Result<()> {
     for folder in ["tests/browser", "tests/lint"] {
         tools::require_npm_packages(sh, folder)?;
     }
-    step("Script and style lints", |log| log.run(cmd!(sh, "{npm} --prefix tests/lint run check")))
+    step("Script and style lints", |log| log.run(cmd!(sh, "{npm} --prefix tests/lint run check")))?;
+    let packages = tools::python_packages(sh, "tests/lint/requirements.txt")?;
+    step("Python lints", |log| lint_python(sh, log, &packages))
+}
+
+/// Runs Ruff on all Python files, and mypy on those that are not tests.
+fn lint_python(sh: &Shell, log: &Log, packages: &Path) -> Result<()> {
+    let ruff = packages.join("bin/ruff");
+    log.run(cmd!(sh, "{ruff} check --config tests/lint/ruff.toml crates tests/snippets"))?;
+    // Several clients are called `main.py`, so mypy cannot check them together.
+    for entry in WalkDir::new("crates").sort_by_file_name() {
+        let file = entry?.into_path();
+        if file.extension().is_some_and(|extension| extension == "py") {
+            let mypy = cmd!(sh, "python3 -m mypy --config-file tests/lint/mypy.ini {file}");
+            log.run(mypy.env("PYTHONPATH", packages))?;
+        }
+    }
+    Ok(())
 }
 
 fn lint_rust(sh: &Shell, log: &Log) -> Result<()> {

@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result};
 use sha2::{Digest as _, Sha256};
+use walkdir::{DirEntry, WalkDir};
 
 /// Directories that contain only build output or downloads.
 const IGNORED_DIRS: [&str; 2] = ["node_modules", "target"];
@@ -57,18 +58,22 @@ impl Stamp {
 /// Hashes the names and contents of a file or directory tree. A missing path contributes only its
 /// name.
 fn hash_path(path: &Path, hasher: &mut Sha256) -> Result<()> {
-    let unreadable = || format!("cannot read {}", path.display());
-    hasher.update(path.as_os_str().as_encoded_bytes());
-    if path.is_file() {
-        hasher.update(Sha256::digest(fs::read(path).with_context(unreadable)?));
-    } else if path.is_dir() {
-        let entries = fs::read_dir(path).with_context(unreadable)?;
-        let mut children =
-            entries.map(|entry| Ok(entry?.path())).collect::<Result<Vec<PathBuf>>>()?;
-        children.retain(|child| !IGNORED_DIRS.iter().any(|name| child.ends_with(name)));
-        children.sort();
-        for child in &children {
-            hash_path(child, hasher)?;
+    if !path.exists() {
+        hasher.update(path.as_os_str().as_encoded_bytes());
+        return Ok(());
+    }
+
+    let is_kept = |entry: &DirEntry| {
+        entry.depth() == 0 || !IGNORED_DIRS.iter().any(|name| entry.file_name() == *name)
+    };
+    let tree = WalkDir::new(path).follow_links(true).sort_by_file_name();
+    for entry in tree.into_iter().filter_entry(is_kept) {
+        let path = entry?.into_path();
+        hasher.update(path.as_os_str().as_encoded_bytes());
+        if path.is_file() {
+            let content =
+                fs::read(&path).with_context(|| format!("cannot read {}", path.display()))?;
+            hasher.update(Sha256::digest(content));
         }
     }
     Ok(())

@@ -1,5 +1,5 @@
 name: Set up
-description: Installs Rust and Node.js, and restores the job's caches.
+description: Installs Rust, Node.js and Python, and restores the job's caches.
 
 inputs:
   cache:
@@ -18,6 +18,11 @@ runs:
     - uses: actions/setup-node@v6
       with:
         node-version: 26
+    # The Debian containers bring the Python that their servers' packages are built for.
+    - if: ${{ !job.container.id }}
+      uses: actions/setup-python@v6
+      with:
+        python-version-file: .python-version
     - if: inputs.cache == 'true'
       uses: Swatinem/rust-cache@v2
       with:

@@ -3,7 +3,6 @@
 mod editing;
 
 use locksim_model::Duration;
-use locksim_params::alias::canonical_key;
 use locksim_params::{KEYS, Key, Notice, Value, keyword_enum, schema};
 use serde::{Deserialize, Serialize};
 
@@ -258,7 +257,7 @@ fn contradiction(lock: &FoundLock, query: &CheckQuery, key: &'static Key) -> Opt
 }
 
 fn pair_name(pair: &str) -> &str {
-    canonical_key(pair.split('=').next().unwrap_or_default())
+    pair.split('=').next().unwrap_or_default()
 }
 
 /// Returns whether a query string sets `name`. Allowed findings add up, so they never count.

@@ -4,11 +4,13 @@
 
 mod check;
 mod grade;
+mod input;
 mod limits;
+mod output;
+mod parallel;
 mod progress;
 
-use std::error::Error;
-use std::io::{self, ErrorKind, IsTerminal as _, Write as _};
+use std::io::{self, IsTerminal as _};
 use std::path::PathBuf;
 use std::process::ExitCode;
 use std::time::Instant;
@@ -19,7 +21,6 @@ use locksim_analysis::Run;
 use locksim_model::fault::SearchTier;
 use locksim_model::search::{Bounds, FaultKinds, Search};
 use locksim_model::{FaultKind, Property};
-use locksim_params::alias::Scope;
 use locksim_params::search::{parse_kinds, parse_max_faults, parse_property};
 use locksim_params::{KEYS, Keyword, Query, ResolvedQuery, extract_query};
 use locksim_view::course::Exercise;
@@ -32,6 +33,7 @@ use locksim_view::text::{log_text, property_clause, run_summary};
 use serde_json::json;
 
 use crate::limits::RealLimits;
+use crate::output::{Output, exit_with, print_message, replace_nbsp, text_output, write_output};
 
 const EXAMPLES: &str = "\
 Examples:
@@ -78,7 +80,8 @@ enum Command {
     ///
     /// Exits with status 1 unless every student has solved all assigned exercises.
     Grade {
-        /// A text or CSV file in which each line has a student’s name and then their URLs.
+        /// A CSV file with a header, or a text file in which each line has a student’s name and
+        /// then their links.
         file: PathBuf,
         /// Comma-separated numbers of the assigned exercises. Defaults to all exercises.
         #[arg(long, value_delimiter = ',', value_parser = grade::parse_exercise_number)]
@@ -121,7 +124,7 @@ impl Settings {
         let queries: Vec<&str> =
             self.arguments.iter().map(|argument| extract_query(argument)).collect();
         parse_query(&queries.join("&")).unwrap_or_else(|message| {
-            clap::Error::raw(clap::error::ErrorKind::ValueValidation, message + "\n").exit()
+            exit_with(&clap::Error::raw(clap::error::ErrorKind::ValueValidation, message))
         })
     }
 }
@@ -159,7 +162,7 @@ fn kinds_help() -> String {
 }
 
 fn main() -> ExitCode {
-    let output = match Command::parse() {
+    let output = match Command::try_parse().unwrap_or_else(|error| exit_with(&error)) {
         Command::Grade { file, exercises } => return grade::grade(&file, &exercises),
         Command::Check(args) => return check::check(&args),
         Command::Run { settings, format } => run(&settings.query(), format),
@@ -175,17 +178,6 @@ fn main() -> ExitCode {
     write_output(output)
 }
 
-fn write_output(output: Output) -> ExitCode {
-    match output.map_err(io::Error::other).and_then(|bytes| io::stdout().write_all(&bytes)) {
-        // A broken pipe is not an error, because a consumer such as `head` may exit early.
-        Err(error) if error.kind() != ErrorKind::BrokenPipe => {
-            eprintln!("error: cannot write the output: {error}");
-            ExitCode::FAILURE
-        }
-        Ok(()) | Err(_) => ExitCode::SUCCESS,
-    }
-}
-
 /// Parses the query string of a run and prints any non-fatal notices to stderr. The error lists
 /// every problem, one per line.
 fn parse_query(text: &str) -> Result<ResolvedQuery, String> {
@@ -194,25 +186,19 @@ fn parse_query(text: &str) -> Result<ResolvedQuery, String> {
         query = Exercise::by_number(query.view.exercise)?.resolve_query(&query);
     }
     if let Some(message) = validation_error(query.run()) {
-        eprintln!("notice: {message}");
+        print_message(&format!("notice: {message}"));
     }
 
-    let mut errors = Vec::new();
-    for notice in &notices {
-        if notice.is_error() {
-            errors.push(notice.message());
-        } else {
-            eprintln!("notice: {notice}");
-        }
-    }
-    if !errors.is_empty() {
-        return Err(errors.join("\n"));
+    if !notices.is_empty() {
+        return Err(notices.iter().map(|notice| notice.message() + "\n").collect());
     }
 
     for (name, _) in form_urlencoded::parse(text.as_bytes()) {
-        let key = KEYS.iter().find(|key| key.name == Scope::Key.canonical(&name));
+        let key = KEYS.iter().find(|key| key.name == name);
         if key.is_some_and(|key| !(key.is_relevant)(query.run().params())) {
-            eprintln!("notice: {name} has no effect with this service and these settings.");
+            print_message(&format!(
+                "notice: {name} has no effect with this service and these settings."
+            ));
         }
     }
     Ok(query)
@@ -224,9 +210,6 @@ fn property_parser() -> impl TypedValueParser<Value = Property> {
         .map(|property| PossibleValue::new(property.keyword()).help(property_clause(*property)));
     PossibleValuesParser::new(values).try_map(|keyword| parse_property(&keyword))
 }
-
-/// The bytes to write to stdout, or the error that prevented generating them.
-type Output = Result<Vec<u8>, Box<dyn Error + Send + Sync>>;
 
 fn run(query: &ResolvedQuery, format: RunFormat) -> Output {
     let scene = Scene::of(query, Placement::Page);
@@ -259,16 +242,6 @@ fn run(query: &ResolvedQuery, format: RunFormat) -> Output {
 fn rasterize(diagram: &Diagram, scale: u32) -> resvg::tiny_skia::Pixmap {
     let size = (diagram.width as u32 * scale, diagram.height as u32 * scale);
     export::rasterize(&svg_file(diagram, Theme::Light), size)
-}
-
-/// Converts `text` to output that ends with exactly one newline.
-fn text_output(text: &str) -> Output {
-    Ok([text.trim_end(), "\n"].concat().into())
-}
-
-/// Replaces the non-breaking spaces in UI text with regular spaces, so that `grep` can match them.
-fn replace_nbsp(text: &str) -> String {
-    text.replace('\u{a0}', " ")
 }
 
 fn limits(query: &ResolvedQuery, format: Format) -> String {

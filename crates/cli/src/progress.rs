@@ -1,8 +1,8 @@
-//! Long computations, with a spinner on stderr if that is a terminal.
+//! Long computations, with their progress on stderr if that is a terminal.
 
 use std::time::Duration;
 
-use indicatif::ProgressBar;
+use indicatif::{ProgressBar, ProgressFinish, ProgressStyle};
 use locksim_analysis::failure_map::{FailureMap, Mapper};
 use locksim_model::Setup;
 use locksim_model::search::{Search, SearchResult};
@@ -12,7 +12,7 @@ use locksim_view::text::search::format_run_count;
 const DELAY: Duration = Duration::from_millis(300);
 
 /// The number of simulation steps between two updates of the spinner.
-const STEPS: u64 = 100_000;
+pub const STEPS: u64 = 100_000;
 
 /// Calls `advance` until it returns false, and shows what `describe` says in the meantime.
 fn finish<T>(task: &mut T, advance: fn(&mut T, u64) -> bool, describe: fn(&T) -> String) {
@@ -42,4 +42,13 @@ pub fn failure_map(setup: &Setup) -> FailureMap {
         format!("Failure map: {}", format_run_count(mapper.run_count()))
     });
     mapper.map()
+}
+
+/// Returns a bar for `count` items, which disappears when it is dropped.
+pub fn bar(title: &'static str, count: usize) -> ProgressBar {
+    let style = ProgressStyle::with_template("{msg} {wide_bar} {pos} of {len}");
+    ProgressBar::new(count as u64)
+        .with_style(style.unwrap_or_else(|_| ProgressStyle::default_bar()))
+        .with_message(title)
+        .with_finish(ProgressFinish::AndClear)
 }

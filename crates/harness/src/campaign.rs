@@ -3,7 +3,6 @@
 use std::fs;
 use std::num::NonZero;
 use std::path::{Path, PathBuf};
-use std::thread;
 
 use anyhow::{Context as _, Result, ensure};
 use locksim_conformance::campaign::{
@@ -14,6 +13,7 @@ use locksim_conformance::history::{Action, Entry, History};
 use locksim_model::{Duration, FaultKind};
 use locksim_params::library::{LibraryId, LibrarySpec};
 use locksim_params::{Keyword, extract_query};
+use rayon::prelude::*;
 
 use crate::batch::{PROJECT_ROOT, parse_query, run_all};
 use crate::storage;
@@ -84,9 +84,10 @@ pub async fn fuzz(options: CampaignOptions) -> Result<()> {
         max_stall_ms,
         comment: String::new(),
         causes: Default::default(),
-        runs: map_in_parallel(&finished, |(index, history)| {
-            CampaignRun::new(&cases[*index], history.clone())
-        }),
+        runs: finished
+            .par_iter()
+            .map(|(index, history)| CampaignRun::new(&cases[*index], history.clone()))
+            .collect(),
     };
 
     let name = format!("target/campaigns/{}.json", options.seed);
@@ -112,14 +113,15 @@ pub async fn fuzz(options: CampaignOptions) -> Result<()> {
 /// Fails if the file cannot be read, or if a run is an unsafe miss or exceeds a limit.
 pub fn judge(path: PathBuf) -> Result<()> {
     let mut campaign = load(&path)?.pop().context("the file contains no campaign")?;
-    campaign.runs = map_in_parallel(&campaign.runs, |run| {
+    let judge_again = |run: &CampaignRun| {
         let history = run.result.as_ref().ok().and_then(|judgment| judgment.history.clone());
         let result = match history {
             Some(history) => Ok(Judgment::of(&run.resolved(), history)),
             None => run.result.clone(),
         };
         CampaignRun { result, ..run.clone() }
-    });
+    };
+    campaign.runs = campaign.runs.par_iter().map(judge_again).collect();
     report(&campaign)
 }
 
@@ -239,23 +241,6 @@ fn print_judgment(run: &CampaignRun, judgment: &Judgment) {
     if let Some(history) = &judgment.history {
         println!("    history: {}", describe(history));
     }
-}
-
-/// Applies `convert` to each item, using every core.
-fn map_in_parallel<T: Sync, U: Send>(items: &[T], convert: impl Fn(&T) -> U + Sync) -> Vec<U> {
-    let threads = thread::available_parallelism().map_or(1, NonZero::get);
-    thread::scope(|scope| {
-        let chunks = items.chunks(items.len().div_ceil(threads).max(1));
-        let workers: Vec<_> = chunks
-            .map(|chunk| scope.spawn(|| chunk.iter().map(&convert).collect::<Vec<_>>()))
-            .collect();
-        workers
-            .into_iter()
-            .flat_map(|worker| {
-                worker.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))
-            })
-            .collect()
-    })
 }
 
 fn load(path: &Path) -> Result<Vec<Campaign>> {

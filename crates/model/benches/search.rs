@@ -10,7 +10,8 @@ use std::hint::black_box;
 use divan::Bencher;
 use divan::counter::ItemsCount;
 use locksim_model::search::{Bounds, Search, SearchResult};
-use locksim_params::{AnalysisOptions, Query, Resolved};
+use locksim_params::search::parse_bounds;
+use locksim_params::{Query, Resolved};
 use model_checker::{CheckResult, SAFE_CASES, ScheduleModel, VIOLATING_CASES};
 
 fn main() {
@@ -31,7 +32,7 @@ const SEARCHES: [(&str, &str); 8] = [
 
 fn parse_case((query, bounds): (&str, &str)) -> (Resolved, Bounds) {
     let query = Query::parse(&["scenario=custom&", query].concat()).0;
-    (*query.run(), Bounds::parse(bounds).expect("the bounds should be valid"))
+    (*query.run(), parse_bounds(bounds).expect("the bounds should be valid"))
 }
 
 fn search(case: (&str, &str)) -> SearchResult {

@@ -1,6 +1,5 @@
 //! The second run of a comparison, written as its differences from the first.
 
-use super::alias::Scope;
 use super::notice::Notice;
 use super::params::Params;
 use super::parser::QueryParser;
@@ -71,10 +70,9 @@ impl Query {
         let mut parser = QueryParser::new(self.normalized());
         for entry in text.split(';').filter(|entry| !entry.is_empty()) {
             let (name, value) = entry.split_once(':').unwrap_or((entry, ""));
-            let current = Scope::Key.canonical(name);
             match KEYS
                 .iter()
-                .find(|key| key.name == current && (key.affects_run() || **key == &schema::LIBRARY))
+                .find(|key| key.name == name && (key.affects_run() || **key == &schema::LIBRARY))
             {
                 Some(key) => parser.parse_key(key, value),
                 None => parser.notices.push(Notice::unknown_key(name, None)),

@@ -14,9 +14,9 @@ use locksim_model::{
 };
 
 use super::durations::{parse_duration, print_duration};
+use super::notice::Notice;
 use super::ranges;
 use crate::Keyword;
-use crate::alias::Scope;
 
 /// Describes the allowed values with an example of each fault kind, as a phrase that can follow
 /// "Expected".
@@ -87,21 +87,39 @@ const SERVER: &str = "redis";
 /// The target keyword for the storage that clients write to.
 const STORAGE: &str = "storage";
 
-/// Parses a fault list. Entries that are invalid or exceed the list's capacity are skipped, and
-/// returned with their 1-based positions.
-pub fn parse(text: &str) -> (FaultList, Vec<(usize, &str)>) {
+/// An entry that a fault list leaves out.
+enum Rejection<'a> {
+    /// A malformed entry or one that is out of range, with its position from 1.
+    Invalid(usize, &'a str),
+    /// The first entry that no longer fits.
+    OverLimit,
+}
+
+fn parse_entries(text: &str) -> (FaultList, Vec<Rejection<'_>>) {
     let mut list = FaultList::default();
-    let mut invalid = Vec::new();
+    let mut rejections = Vec::new();
     for (index, entry) in text.split(',').enumerate().filter(|(_, entry)| !entry.is_empty()) {
-        match parse_fault(entry)
-            .filter(ranges::is_fault_in_range)
-            .and_then(|fault| list.with(fault))
-        {
-            Some(extended) => list = extended,
-            None => invalid.push((index + 1, entry)),
-        }
+        let Some(fault) = parse_fault(entry).filter(ranges::is_fault_in_range) else {
+            rejections.push(Rejection::Invalid(index + 1, entry));
+            continue;
+        };
+        let Some(extended) = list.with(fault) else {
+            rejections.push(Rejection::OverLimit);
+            break;
+        };
+        list = extended;
     }
-    (list, invalid)
+    (list, rejections)
+}
+
+/// Parses a fault list, with notices for the entries that are invalid or exceed its capacity.
+pub fn parse(text: &str) -> (FaultList, Vec<Notice>) {
+    let (list, rejections) = parse_entries(text);
+    let notice = |rejection: &Rejection| match *rejection {
+        Rejection::Invalid(position, entry) => Notice::invalid_fault(position, entry),
+        Rejection::OverLimit => Notice::TooManyFaults,
+    };
+    (list, rejections.iter().map(notice).collect())
 }
 
 /// Parses a fault list and checks it against `setup`.
@@ -111,9 +129,11 @@ pub fn parse(text: &str) -> (FaultList, Vec<(usize, &str)>) {
 /// Returns one message for each entry that is invalid or targets a client or server that is not
 /// part of the run.
 pub fn parse_for_setup(text: &str, setup: &Setup) -> Result<FaultList, Vec<String>> {
-    let (list, invalid) = parse(text);
-    let invalid =
-        invalid.iter().map(|(position, entry)| format!("Invalid entry {position}: {entry}."));
+    let (list, rejections) = parse_entries(text);
+    let invalid = rejections.iter().map(|rejection| match rejection {
+        Rejection::Invalid(position, entry) => format!("Invalid entry {position}: {entry}."),
+        Rejection::OverLimit => Notice::TooManyFaults.message(),
+    });
     let missing = list.iter().filter(|fault| !setup.supports_fault(fault)).map(|fault| {
         let fault = print_fault(fault);
         format!("The fault {fault} targets a client or server that is not in this run.")
@@ -124,7 +144,7 @@ pub fn parse_for_setup(text: &str, setup: &Setup) -> Result<FaultList, Vec<Strin
 
 fn parse_fault(entry: &str) -> Option<Fault> {
     let mut parts = entry.split(':');
-    let kind = parts.next()?;
+    let keyword = parts.next()?;
     let target = parts.next()?;
     let start = parts.next()?;
     let duration = match parts.next() {
@@ -135,7 +155,6 @@ fn parse_fault(entry: &str) -> Option<Fault> {
         return None;
     }
 
-    let keyword = Scope::Fault.canonical(kind);
     let mut candidates = FaultKind::ALL.iter().filter(|&&kind| {
         keyword.len() >= min_keyword_len(kind) && kind_keyword(kind).starts_with(keyword)
     });
@@ -331,8 +350,12 @@ mod tests {
     fn invalid_entries_are_reported_by_position_and_valid_entries_kept() {
         let (list, invalid) = parse("pause:A:1:2,pause:F:1:2,nonsense,,crash:A:1:1,failover:A:1");
         assert_eq!(print(&list), "pause:A:1:2");
-        let positions: Vec<usize> = invalid.iter().map(|(position, _)| *position).collect();
-        assert_eq!(positions, [2, 3, 5, 6]);
+        let expected =
+            [(2, "pause:F:1:2"), (3, "nonsense"), (5, "crash:A:1:1"), (6, "failover:A:1")];
+        assert_eq!(
+            invalid,
+            expected.map(|(position, entry)| Notice::invalid_fault(position, entry))
+        );
     }
 
     #[test]
@@ -361,7 +384,7 @@ mod tests {
             assert_eq!(parse(text).1.len(), 1, "{text}");
         }
         let many = vec!["crash:A:1"; 18].join(",");
-        assert_eq!(parse(&many).1.len(), 2);
+        assert_eq!(parse(&many).1, [Notice::TooManyFaults]);
     }
 
     #[test]

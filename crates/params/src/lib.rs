@@ -19,8 +19,6 @@
 //! assert_eq!(Query::parse(&witness).0.run().setup(), &limits.pause.witness);
 //! ```
 
-pub mod alias;
-mod analysis_request;
 mod choices;
 mod comparison;
 mod comparison_target;
@@ -46,6 +44,7 @@ mod resolved_query;
 mod scenario;
 pub mod schema;
 pub mod search;
+mod search_request;
 mod start_times;
 pub mod typed_number;
 mod validation;
@@ -53,7 +52,6 @@ mod witness;
 
 use std::borrow::Cow;
 
-pub use analysis_request::{AnalysisKind, AnalysisOptions, AnalysisRequest};
 pub use choices::{
     ClientABehavior, ClockAdjustment, PoolMode, RenewRetry, RenewalChoice, RestartMode, Scenario,
     SequencerCheck, ServiceOption, ShutdownMode, TokenSource, UsingMode,
@@ -73,16 +71,17 @@ pub use page_keys::PageKeys;
 pub use params::Params;
 pub use parser::{QueryParser, extract_query};
 pub use quiz::{Quiz, QuizSubject};
+pub use quoting::printable;
 pub use resolved::Resolved;
 pub use resolved_query::ResolvedQuery;
 pub use scenario::PauseMeaning;
 pub use schema::controls::{Controls, EXTRA_CONTROLS, names as control_names};
 pub use schema::value::{Value, ValueKind};
 pub use schema::{CONNECTION_KEYS, DEPLOYMENT_KEYS, KEYS, Key};
+pub use search_request::SearchRequest;
 pub use start_times::StartTimes;
 pub use validation::{Conflict, supported_storage_checks};
 
-use crate::alias::Scope;
 use crate::library::LibraryId;
 
 /// The length in bytes of the longest query string that the parser accepts.
@@ -111,9 +110,6 @@ keyword_enum! {
 /// Display options, none of which affect the run itself.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct ViewOptions {
-    /// Whether the URL has the legacy parameter `embed`. If so, `assets/start.js` opens `v1/`,
-    /// which shows only the embeddable simulator.
-    pub embed: bool,
     /// The color theme.
     pub theme: ThemeChoice,
     /// The cursor position, as an offset from the start of the run. If the run ends earlier, its
@@ -129,8 +125,8 @@ pub struct ViewOptions {
     pub state: bool,
     /// A question about the run. Playback stops at the question until the user answers it.
     pub quiz: Option<Quiz>,
-    /// The analysis to open below the run, such as a fault search.
-    pub analysis: Option<AnalysisRequest>,
+    /// The fault search to start below the run.
+    pub search: Option<SearchRequest>,
     /// Whether the user requested the failure map; see [`ResolvedQuery::shows_map`].
     pub map: bool,
     /// Whether the user requested the client view; see [`ViewOptions::is_client_view`].
@@ -153,13 +149,7 @@ impl ViewOptions {
 
     /// Returns these options without the embedding options, for use on the full page.
     pub fn for_full_page(self) -> ViewOptions {
-        ViewOptions {
-            embed: false,
-            explanation: true,
-            state: false,
-            controls: Controls::default(),
-            ..self
-        }
+        ViewOptions { explanation: true, state: false, controls: Controls::default(), ..self }
     }
 }
 
@@ -176,13 +166,12 @@ impl Default for Query {
     #[inline(never)]
     fn default() -> Query {
         let view = ViewOptions {
-            embed: false,
             theme: ThemeChoice::Auto,
             time: Duration::ZERO,
             compare: None,
             controls: Controls::default(),
             quiz: None,
-            analysis: None,
+            search: None,
             map: false,
             client_view: false,
             present: false,
@@ -311,8 +300,7 @@ fn parse_parameters<'a>(parser: &mut QueryParser, text: &'a str) -> Option<Cow<'
     let mut fencing = None;
     let mut compare = None;
     for (name, value) in form_urlencoded::parse(text.as_bytes()) {
-        let current = Scope::Key.canonical(&name);
-        match KEYS.iter().find(|key| key.name == current) {
+        match KEYS.iter().find(|key| key.name == name) {
             None if name.is_empty() && value.is_empty() => {}
             None if name == schema::FENCING_ALIAS => match schema::value::parse_switch(&value) {
                 Some(on) => fencing = Some(on),

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use locksim_model::{ServiceKind, StorageCheckKind};
+use locksim_model::{FaultList, ServiceKind, StorageCheckKind};
 
 use super::faults;
 use super::schema::{COMPARE, STORAGE};
@@ -31,13 +31,15 @@ pub enum Notice {
         /// The value that is used instead, or an empty string if there is none.
         fallback: String,
     },
-    /// An entry in the fault list is malformed or out of range, or the list is already full.
+    /// An entry in the fault list is malformed or out of range.
     InvalidFault {
         /// The entry's 1-based position in the list.
         position: usize,
         /// The text of the entry, truncated if it is long.
         entry: String,
     },
+    /// The fault list has more entries than a run can have.
+    TooManyFaults,
     /// An entry in the fault list targets a client or server that is not part of the run.
     MissingFaultTarget {
         /// The text of the entry, such as `crash:C:2`.
@@ -84,9 +86,6 @@ pub enum Notice {
         /// The value that is used instead.
         fallback: String,
     },
-    /// The URL has `ask=map`, which used to show a two-dimensional map of settings. That feature
-    /// has been removed.
-    MapRemoved,
     /// A problem in the value of `compare`, which describes the second run.
     InCompare(Box<Notice>),
     /// The number of further notices that were omitted.
@@ -115,20 +114,15 @@ impl Notice {
     ) -> Notice {
         Notice::InvalidValue { key, value: quotable(value), allowed, fallback }
     }
-}
-
-impl Notice {
-    /// Returns whether the notice reports a mistake in the URL. Using a removed feature is not a
-    /// mistake, because the URL used to work.
-    pub fn is_error(&self) -> bool {
-        *self != Notice::MapRemoved
-    }
 
     /// Returns whether the notice is about a value that its key never accepts, whatever the other
     /// settings are.
     pub(crate) fn is_malformed_value(&self) -> bool {
         match self {
-            Notice::InvalidValue { .. } | Notice::InvalidFault { .. } | Notice::TooLong => true,
+            Notice::InvalidValue { .. }
+            | Notice::InvalidFault { .. }
+            | Notice::TooManyFaults
+            | Notice::TooLong => true,
             Notice::InCompare(notice) => {
                 matches!(**notice, Notice::UnknownKey { .. }) || notice.is_malformed_value()
             }
@@ -140,7 +134,6 @@ impl Notice {
             | Notice::FencingAliasIgnored
             | Notice::UnsupportedStorageCheck { .. }
             | Notice::ConflictingValue { .. }
-            | Notice::MapRemoved
             | Notice::Omitted(_) => false,
         }
     }
@@ -159,9 +152,9 @@ impl Notice {
             | Notice::NoEffect { .. }
             | Notice::ContradictsCode { .. }
             | Notice::FencingAliasIgnored
-            | Notice::MapRemoved
             | Notice::InCompare(_)
             | Notice::Omitted(_)
+            | Notice::TooManyFaults
             | Notice::TooLong => None,
         }
     }
@@ -182,11 +175,14 @@ impl Notice {
                 "Invalid entry {position} in faults: {entry}. Expected {}.",
                 faults::describe_syntax()
             ),
+            Notice::TooManyFaults => format!("A run can have at most {} faults.", FaultList::MAX),
             Notice::MissingFaultTarget { entry } => {
                 format!("The fault {entry} targets a client or server that is not in this run.")
             }
             Notice::DuplicateKey { key } => format!("Duplicate key: {key}."),
-            Notice::NoEffect { key } => format!("The key {key} has no effect with this library, workload and way of renewing."),
+            Notice::NoEffect { key } => format!(
+                "The key {key} has no effect with this library, workload and way of renewing."
+            ),
             Notice::ContradictsCode { key, stated, read, line } => format!(
                 "The comment contradicts the code: it states {key}={stated}, but line {line} has {key}={read}. Remove {key} from the comment, or change the code."
             ),
@@ -227,16 +223,15 @@ impl Notice {
                     Conflict::Hold => {
                         "a leader holds its lock indefinitely. It requires workload=update or cron"
                     }
-                    Conflict::PauseAt => "client A never gets there. Only check=on adds a check, a scheduled job never reads, and a leader never releases the lock",
+                    Conflict::PauseAt => {
+                        "client A never gets there. Only check=on adds a check, a scheduled job never reads, and a leader never releases the lock"
+                    }
                     Conflict::Renew => "a leader always renews its lease. Expected auto or on",
                     Conflict::Interval | Conflict::Deadline => {
                         "no client renews its lease. It requires a lease and renew=on"
                     }
                 };
                 format!("Cannot use {}={value} because {reason}.", conflict.keyword())
-            }
-            Notice::MapRemoved => {
-                "ask=map: that map was removed. Use map=on for the failure map, or “Check my lock” for a lock’s limits.".into()
             }
             Notice::InCompare(notice) => format!("In {COMPARE}: {}", notice.message()),
             Notice::Omitted(1) => "The URL has one more problem.".into(),
@@ -261,11 +256,11 @@ impl Notice {
                     Some(format!("Using {fallback}."))
                 }
             }
+            Notice::TooManyFaults => Some("Ignoring the rest.".into()),
             Notice::DuplicateKey { .. } => Some("Using the last value.".into()),
             Notice::FencingAliasIgnored => Some("Ignoring fencing.".into()),
             Notice::UnsupportedStorageCheck { .. } => Some("Storage accepts every write.".into()),
             Notice::InCompare(notice) => notice.fallback_message(),
-            Notice::MapRemoved => Some("Showing only the run.".into()),
             Notice::NoEffect { .. } | Notice::ContradictsCode { .. } | Notice::Omitted(_) => None,
             Notice::TooLong => Some("Showing the default run.".into()),
         }

@@ -3,7 +3,6 @@
 use std::borrow::Cow;
 
 use crate::Query;
-use crate::alias::{Scope, canonical_key};
 use crate::notice::Notice;
 use crate::schema::{COMPARE, FENCING_ALIAS, KEYS, THEME, TIME};
 
@@ -11,7 +10,7 @@ use crate::schema::{COMPARE, FENCING_ALIAS, KEYS, THEME, TIME};
 /// keys, as `lag` does `lang`.
 const MIN_TYPO_LEN: usize = 4;
 
-/// The keys that one page reads, with their old spellings.
+/// The keys that one page reads.
 ///
 /// Any other key is either a likely typo, which gets a notice, or *foreign*, such as the
 /// `utm_source` of a newsletter. A likely typo resembles one of the page's keys, and has a value that
@@ -24,13 +23,9 @@ pub struct PageKeys {
 }
 
 impl PageKeys {
-    /// Creates the set of the `current` keys, and of their old spellings in `scopes`. `accepts` gets a
-    /// query string with one of those keys, and returns whether its value is valid.
-    pub fn new(current: &[&'static str], scopes: &[Scope], accepts: fn(&str) -> bool) -> PageKeys {
-        let mut names = current.to_vec();
-        for scope in scopes {
-            current.iter().for_each(|key| names.extend(scope.aliases_of(key)));
-        }
+    /// Creates the set of these `names`. `accepts` gets a query string with one of them, and returns
+    /// whether its value is valid.
+    pub fn new(names: Vec<&'static str>, accepts: fn(&str) -> bool) -> PageKeys {
         PageKeys { names, accepts }
     }
 
@@ -38,7 +33,7 @@ impl PageKeys {
     pub fn of_run() -> PageKeys {
         let names = KEYS.iter().map(|key| key.name).chain([FENCING_ALIAS, COMPARE]);
         let accepts = |pair: &str| !Query::parse(pair).1.iter().any(Notice::is_malformed_value);
-        PageKeys::new(&names.collect::<Vec<&str>>(), &[Scope::Key], accepts)
+        PageKeys::new(names.collect(), accepts)
     }
 
     /// Returns the keys that say what the page shows, which are all but `theme`.
@@ -60,7 +55,7 @@ impl PageKeys {
     /// Returns the notice for a key that the page does not have. It names the key that was meant,
     /// if this is a likely typo.
     pub fn unknown_key(&self, name: &str, value: &str) -> Notice {
-        Notice::unknown_key(name, self.intended(name, value).map(canonical_key))
+        Notice::unknown_key(name, self.intended(name, value))
     }
 
     fn is_foreign(&self, pair: &Pair<'_>) -> bool {

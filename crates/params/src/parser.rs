@@ -9,10 +9,6 @@ use super::validation::{Conflict, ValidationIssue};
 use super::{Params, Query, faults};
 use crate::Keyword;
 
-/// The legacy value of `ask` that showed a two-dimensional map of settings. That feature has been
-/// removed.
-const LEGACY_MAP_KEYWORD: &str = "map";
-
 /// Returns the query string in `text`, which may be a bare query or a full URL.
 pub fn extract_query(text: &str) -> &str {
     let text = text.trim().split('#').next().unwrap_or_default();
@@ -60,17 +56,10 @@ impl QueryParser {
     /// wins.
     pub fn parse_key(&mut self, key: &'static Key, text: &str) {
         self.mark_seen(key.name);
-        if matches!(key.kind, ValueKind::Analysis)
-            && text.split(':').next() == Some(LEGACY_MAP_KEYWORD)
-        {
-            return self.notices.push(Notice::MapRemoved);
-        }
         if let ValueKind::Faults = key.kind {
-            let (list, invalid) = faults::parse(text);
+            let (list, notices) = faults::parse(text);
             (key.set)(&mut self.query, Value::Faults(list));
-            self.notices.extend(
-                invalid.iter().map(|&(position, entry)| Notice::invalid_fault(position, entry)),
-            );
+            self.notices.extend(notices);
             return;
         }
         if let ValueKind::Controls = key.kind {

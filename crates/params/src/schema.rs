@@ -30,7 +30,7 @@ use crate::Keyword;
 use crate::deployment::CacheScope;
 use crate::library_id::{self, LibraryId};
 
-/// A legacy alias for `storage`, where `on` means `fencing` and `off` means `any`.
+/// A shorthand for `storage`, where `on` means `fencing` and `off` means `any`.
 pub const FENCING_ALIAS: &str = "fencing";
 
 /// The name of the URL parameter that describes the second run of a comparison. Its value lists the
@@ -325,8 +325,6 @@ keys! {
         |params| params.service == ServiceKind::Postgres, params.deployment.user_timeout, Value::Duration, Value::duration;
     TIME "t": ValueKind::Seconds(Duration::ZERO..=MAX_CURSOR_TIME), "The point in the run that is shown, in seconds.",
         always_relevant, view.time, Value::Duration, Value::duration;
-    EMBED "embed": ValueKind::Switch, "A legacy parameter that opens `v1/`, which shows only the figure.",
-        always_relevant, view.embed, Value::Switch, Value::switch;
     THEME "theme": ValueKind::Choice(ThemeChoice::KEYWORDS), "The color theme.",
         always_relevant, view.theme, to_keyword_value(ThemeChoice::keyword), from_keyword_value(ThemeChoice::from_keyword);
     CONTROLS "controls": ValueKind::Controls, "The controls that users of an embedded figure can see and change.",
@@ -338,9 +336,9 @@ keys! {
     QUIZ "quiz": ValueKind::Quiz,
         "A question that stops playback until it is answered: which value is stored, who holds the lock, or whether an update is lost.",
         always_relevant, view.quiz, Value::Quiz, Value::quiz;
-    ASK "ask": ValueKind::Analysis,
-        "With `search`, the page searches for a fault that breaks the lock. The legacy value `lease` opens Check my lock with the run’s settings.",
-        always_relevant, view.analysis, Value::Analysis, Value::analysis;
+    ASK "ask": ValueKind::Search,
+        "With `search`, the page searches for a fault that breaks the lock.",
+        always_relevant, view.search, Value::Search, Value::search;
     MAP "map": ValueKind::Switch,
         "Whether to show the failure map: the client’s pseudocode, and the pauses after each line that lose data. Scheduled jobs and leaders have no map.",
         |params| !params.workload.repeats(), view.map, Value::Switch, Value::switch;
@@ -404,9 +402,7 @@ pub fn reference_rows() -> Vec<[String; 4]> {
             ValueKind::Switch => "`on`, `off`".into(),
             ValueKind::Faults | ValueKind::FaultStart | ValueKind::Starts => "see below".into(),
             ValueKind::Controls => "a list, such as `service:locked,pause`, or `none`".into(),
-            ValueKind::Analysis => {
-                "`none`, `search`, `lease`; with options, such as `search:late:2`".into()
-            }
+            ValueKind::Search => "`none`, `search`; with options, such as `search:late:2`".into(),
             ValueKind::Quiz => {
                 "`none`, `stored`, `holder`, `loss`; with a time, such as `holder~6.5`".into()
             }

@@ -3,8 +3,6 @@
 use locksim_model::search::{Bounds, FaultKinds, SearchSpace};
 use locksim_model::{FaultKind, Property, Setup};
 
-use crate::alias::Scope;
-use crate::analysis_request::{AnalysisKind, AnalysisOptions};
 use crate::choices::Scenario;
 use crate::keyword::Keyword;
 use crate::ranges;
@@ -45,7 +43,7 @@ pub fn parse_kinds(text: &str, separator: char) -> Result<FaultKinds, String> {
         return Ok(kinds);
     }
     for keyword in text.split(separator) {
-        let kind = FaultKind::from_keyword(Scope::Fault.canonical(keyword)).ok_or_else(|| {
+        let kind = FaultKind::from_keyword(keyword).ok_or_else(|| {
             let allowed = FaultKind::KEYWORDS.join(&separator.to_string());
             let problem = match keyword {
                 "" => "Missing fault kind".into(),
@@ -83,36 +81,37 @@ pub fn parse_max_faults(text: &str) -> Result<u8, String> {
     number.ok_or_else(|| format!("Invalid number of faults: {text}. Expected 0 to {MAX}."))
 }
 
-/// In a URL, the bounds are written as `property:max-faults:kinds`, such as
+/// Parses bounds that are written as `property:max-faults:kinds`, such as
 /// `overwritten:2:pause.delay`. Omitted trailing parts take their defaults.
-impl AnalysisOptions for Bounds {
-    const KIND: AnalysisKind = AnalysisKind::Search;
-
-    fn parse(text: &str) -> Result<Bounds, String> {
-        let mut bounds = Bounds::default();
-        let mut parts = text.split(':').filter(|part| !part.is_empty());
-        if let Some(property) = parts.next() {
-            bounds = Bounds::new(parse_property(property)?);
-        }
-        if let Some(number) = parts.next() {
-            bounds.max_faults = parse_max_faults(number)?;
-        }
-        if let Some(kinds) = parts.next() {
-            bounds.kinds = parse_kinds(kinds, '.')?;
-        }
-        match parts.next() {
-            Some(part) => Err(format!("Unexpected extra option: {part}.")),
-            None => Ok(bounds),
-        }
+///
+/// # Errors
+///
+/// Returns a message that names the invalid part and what is allowed.
+pub fn parse_bounds(text: &str) -> Result<Bounds, String> {
+    let mut bounds = Bounds::default();
+    let mut parts = text.split(':').filter(|part| !part.is_empty());
+    if let Some(property) = parts.next() {
+        bounds = Bounds::new(parse_property(property)?);
     }
-
-    fn print(&self) -> String {
-        let mut text = format!("{}:{}", self.property.keyword(), self.max_faults);
-        if self.kinds != FaultKinds::default_for(self.property) {
-            let kinds: Vec<&str> = self.kinds.iter().map(FaultKind::keyword).collect();
-            let kinds = if kinds.is_empty() { NONE_KEYWORD.into() } else { kinds.join(".") };
-            text = format!("{text}:{kinds}");
-        }
-        text
+    if let Some(number) = parts.next() {
+        bounds.max_faults = parse_max_faults(number)?;
     }
+    if let Some(kinds) = parts.next() {
+        bounds.kinds = parse_kinds(kinds, '.')?;
+    }
+    match parts.next() {
+        Some(part) => Err(format!("Unexpected extra option: {part}.")),
+        None => Ok(bounds),
+    }
+}
+
+/// Prints bounds in the format that [`parse_bounds`] accepts.
+pub fn print_bounds(bounds: Bounds) -> String {
+    let mut text = format!("{}:{}", bounds.property.keyword(), bounds.max_faults);
+    if bounds.kinds != FaultKinds::default_for(bounds.property) {
+        let kinds: Vec<&str> = bounds.kinds.iter().map(FaultKind::keyword).collect();
+        let kinds = if kinds.is_empty() { NONE_KEYWORD.into() } else { kinds.join(".") };
+        text = format!("{text}:{kinds}");
+    }
+    text
 }

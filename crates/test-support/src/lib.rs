@@ -17,7 +17,7 @@ use locksim_model::trace::{Span, SpanKind};
 use locksim_model::{
     ClientId, Duration, Event, EventKind, OutcomeClass, Service, ServiceKind, Time, Trace,
 };
-use locksim_params::{AnalysisOptions, Params, Query, Resolved, ResolvedQuery};
+use locksim_params::{Params, Query, Resolved, ResolvedQuery};
 pub use random::{
     Coverage, any_setups, check_with_hits, custom_setups, extreme_setups, logarithmic, long_setups,
     mixed_setups, sample, seeded, small_setups_with, update_setups, workload_setups,
@@ -200,7 +200,7 @@ pub fn start_search(run: &Resolved, bounds: Bounds) -> Search {
 
 /// Parses search bounds that must be valid.
 pub fn parse_bounds(text: &str) -> Bounds {
-    Bounds::parse(text).expect("test bounds should be valid")
+    locksim_params::search::parse_bounds(text).expect("test bounds should be valid")
 }
 
 /// A query in which a scheduled job outlasts its lock.

@@ -290,7 +290,7 @@ fn small_value(key: &'static Key) -> BoxedStrategy<Value> {
                 .prop_map(|at| Value::Starts(StartTimes::default().with(ClientId::A, at)))
                 .boxed(),
         ),
-        ValueKind::Controls | ValueKind::Quiz | ValueKind::Analysis => {
+        ValueKind::Controls | ValueKind::Quiz | ValueKind::Search => {
             Just(key.default_value()).boxed()
         }
     };

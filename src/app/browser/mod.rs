@@ -4,6 +4,7 @@
 pub mod canvas;
 pub mod clipboard;
 pub mod download;
+pub mod storage;
 
 use std::cell::Cell;
 

@@ -4,7 +4,7 @@ mod result;
 mod solutions;
 
 use leptos::prelude::*;
-use locksim_params::{Query, ViewOptions};
+use locksim_params::{Params, Query, ViewOptions};
 use locksim_view::course::{EXERCISES, Exercise, Goal};
 use locksim_view::diagram::Placement;
 use result::{Grader, ResultStrip};
@@ -31,7 +31,8 @@ pub fn Course() -> impl IntoView {
     let panels = use_panels();
     let solutions = Solutions::load();
 
-    // Fill in the exercise number and the exercise's settings if the URL omits them.
+    // If the URL omits them, fill in the exercise number, and the student's answer or else the
+    // exercise's settings.
     let complete = move || {
         let query = *url.query();
         let mut number = query.view.exercise;
@@ -39,10 +40,12 @@ pub fn Course() -> impl IntoView {
             if number > 0 {
                 url.update_notices(|notices| notices.push(error));
             }
-            let is_unsolved = |&number: &u8| solutions.get(number).is_none();
+            let is_unsolved = |&number: &u8| !solutions.is_solved(number);
             number = untrack(|| exercise_numbers().find(is_unsolved)).unwrap_or(1);
         }
-        let completed = answer_query(url, number, query);
+        let has_answer = query.params != Params::default() || query.view.impossible;
+        let saved = if has_answer { None } else { untrack(|| solutions.answers(number).next()) };
+        let completed = answer_query(url, number, saved.unwrap_or(query));
         if completed != query {
             url.replace(completed);
             quiz.clear();
@@ -55,15 +58,22 @@ pub fn Course() -> impl IntoView {
     panels.open(Panel::Faults);
 
     let grader = Grader::new(url, run);
-    let opened = url.query_untracked();
+    let is_own = track_authorship(url, solutions);
     Effect::new(move || {
-        // Opening someone else's solution does not count as solving the exercise.
-        if grader.is_solved() && url.query() != opened {
-            solutions.add(&url.query());
+        let answer = *url.query();
+        let grade = grader.grade.read().as_ref().map(|grade| grade.is_solved);
+        if !is_own.get() {
+            return;
         }
+        untrack(|| match grade {
+            Some(is_solved) => solutions.add_graded(&answer, is_solved),
+            None if is_new(url, solutions, &answer) => solutions.add_pending(&answer),
+            None => {}
+        });
     });
 
     let number = Memo::new(move |_| url.query().view.exercise);
+    solutions.grade_in_background(number);
     let event = move || {
         let solved = grader.grade.get()?.is_solved;
         let query = url.query().print();
@@ -72,7 +82,7 @@ pub fn Course() -> impl IntoView {
     let task = move || {
         let number = number.get();
         let exercise = Exercise::by_number(number).ok()?;
-        Some(view! { <Task number exercise grader solutions /> })
+        Some(view! { <Task number exercise grader solutions is_own /> })
     };
     let is_page = url.place() == Placement::Page;
     view! {
@@ -82,6 +92,30 @@ pub fn Course() -> impl IntoView {
             {is_page.then(|| view! { <SolutionLinks solutions /> })}
         </div>
     }
+}
+
+/// Returns whether two queries are the same answer to the same exercise, however they are displayed.
+fn is_same_answer(one: &Query, other: &Query) -> bool {
+    one.params == other.params
+        && one.view.exercise == other.view.exercise
+        && one.view.impossible == other.view.impossible
+}
+
+/// Returns whether `answer` is neither saved nor the start of its exercise.
+fn is_new(url: UrlState, solutions: Solutions, answer: &Query) -> bool {
+    let number = answer.view.exercise;
+    let start = answer_query(url, number, Query::default());
+    !solutions.answers(number).chain([start]).any(|known| is_same_answer(&known, answer))
+}
+
+/// Returns whether the answer in the URL is the student's own work. The one with which the page
+/// opens may be someone else's, unless the student has given it before.
+fn track_authorship(url: UrlState, solutions: Solutions) -> Memo<bool> {
+    let opened = *url.query_untracked();
+    let is_known = !untrack(|| is_new(url, solutions, &opened));
+    Memo::new(move |was_own: Option<&bool>| {
+        is_known || was_own == Some(&true) || !is_same_answer(&url.query(), &opened)
+    })
 }
 
 /// Returns the query for answering an exercise with the settings in `query`. The user's theme is
@@ -96,11 +130,11 @@ fn answer_query(url: UrlState, exercise: u8, query: Query) -> Query {
     Exercise::by_number(exercise).map_or(query, |exercise| *exercise.resolve_query(&query))
 }
 
-/// Navigates to an exercise, restoring the student's solution if there is one.
+/// Navigates to an exercise, restoring the student's latest answer if there is one.
 fn open_exercise(url: UrlState, navigator: Navigator, solutions: Solutions, number: u8) {
     navigator.navigate(
         Change::Step,
-        answer_query(url, number, solutions.get(number).unwrap_or_default()),
+        answer_query(url, number, solutions.answers(number).next().unwrap_or_default()),
     );
     request_animation_frame(|| browser::focus("#title"));
 }
@@ -112,7 +146,7 @@ fn Overview(solutions: Solutions) -> impl IntoView {
     let navigator = use_navigator();
 
     let button = move |(number, exercise): (u8, &'static Exercise)| {
-        let is_solved = move || solutions.get(number).is_some();
+        let is_solved = move || solutions.is_solved(number);
         let current = move || (url.query().view.exercise == number).then_some("step");
         view! {
             <li class:solved=is_solved>
@@ -136,6 +170,8 @@ fn Task(
     exercise: &'static Exercise,
     grader: Grader,
     solutions: Solutions,
+    /// Whether the answer counts if it is correct.
+    is_own: Memo<bool>,
 ) -> impl IntoView {
     let url = use_url();
     let navigator = use_navigator();
@@ -162,6 +198,22 @@ fn Task(
         request_animation_frame(|| browser::scroll_into_view(".hints li:last-child"));
     };
     let can_skip = move || has_next && has_hint_in_dock.get();
+    let warning = move || {
+        // A figure has no list to submit.
+        if url.place() != Placement::Page {
+            None
+        } else if grader.is_solved() && !is_own.get() {
+            Some(
+                "This solution came with the link, so it does not count for Submit. Press “Start over” to solve the exercise yourself.",
+            )
+        } else if !solutions.is_persistent() {
+            Some(
+                "Your browser does not let this page save your solutions. Copy them from Submit before you reload or leave it.",
+            )
+        } else {
+            None
+        }
+    };
     view! {
         {(url.place() != Placement::Page).then(|| view! { <h2 id="title">{format!("{number}. {}", exercise.title)}</h2> })}
         <p class="task">{exercise.task}</p>
@@ -172,6 +224,7 @@ fn Task(
                 </button>
             </ResultStrip>
         </Stage>
+        {move || warning().map(|text| view! { <p class="notice saving" role="status">{text}</p> })}
         <p class="grade-reason">{move || Some(grader.grade.get()?.reason)}</p>
         {move || grader.grade.get()?.bounds.map(|bounds| view! { <p class="small"><b>"Search bounds: "</b>{bounds}</p> })}
         <ol class="hints" aria-live="polite">{move || hints.shown().map(|hint| view! { <li>{hint}</li> }).collect_view()}</ol>

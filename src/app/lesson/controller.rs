@@ -18,6 +18,11 @@ use crate::app::state::run::RunState;
 use crate::app::state::timeline::TimelineState;
 use crate::app::state::url::UrlState;
 
+/// Returns the relative URL of a step.
+pub fn step_url(position: LessonPosition) -> String {
+    ["?step=", position.step().id].concat()
+}
+
 /// The current step, and the actions that change it.
 #[derive(Clone, Copy)]
 pub struct Lesson {

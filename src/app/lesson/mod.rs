@@ -2,9 +2,10 @@
 
 mod article;
 mod controller;
+mod resume;
 mod state;
 
-use controller::Lesson;
+use controller::{Lesson, step_url};
 use leptos::prelude::*;
 use locksim_next_step::Action;
 use locksim_params::{Query, schema};
@@ -14,6 +15,7 @@ use locksim_view::course::{
 };
 use locksim_view::diagram::Placement;
 use locksim_view::text::format_duration;
+use resume::ResumeLink;
 use state::{Forward, StepState};
 use web_sys::HtmlElement;
 
@@ -58,6 +60,7 @@ pub fn LessonPage(query: String) -> impl IntoView {
         <div class="lesson">
             <Heading lesson />
             <p class="premise">{move || lesson.position().step().premise}</p>
+            <ResumeLink lesson />
             <StepAnnouncer lesson state />
             <Show when=is_summary fallback=move || view! { <StepStage lesson state /> }>
                 <Summary />
@@ -97,10 +100,6 @@ fn StepStage(lesson: Lesson, state: StepState) -> impl IntoView {
             <Caption takeaway is_neutral><Answers /><PlayButton /><NextButton offer is_quiet=invites_next /><StepNavigation lesson state /></Caption>
         </Stage>
     }
-}
-
-fn step_url(position: LessonPosition) -> String {
-    ["?step=", position.step().id].concat()
 }
 
 /// The step's title and its counter. That opens a list with the same titles and numbers, by chapter.

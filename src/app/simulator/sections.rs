@@ -1,7 +1,7 @@
 //! The static HTML around the simulator: the table of services, and the links to runs.
 
 use leptos::prelude::*;
-use locksim_params::{AnalysisKind, Params, Query};
+use locksim_params::{Params, Query};
 use wasm_bindgen::JsCast as _;
 use web_sys::{Element, HtmlElement};
 
@@ -9,10 +9,6 @@ use crate::app::browser;
 use crate::app::context::{ContextBridge, use_navigator, use_scroller, use_url};
 use crate::app::lazy::views::{Chunk, load};
 use crate::app::state::url::UrlState;
-
-/// The anchors that the article had while it was on this page.
-const ARTICLE_ANCHORS: &str = "#why #pause #expiry #renewal #client-view #delay #tokens #gap \
-                               #versions #failover #jobs #choosing #redlock #leaders #sources";
 
 /// Connects the static sections to the simulator.
 pub fn init() {
@@ -23,7 +19,6 @@ pub fn init() {
 
     Effect::new(move || {
         mount_table_on_demand(url, contexts);
-        redirect_legacy_url(url);
         browser::intercept_links(
             ".experiments a[href^='?'], .run-summary a",
             move |link, query| {
@@ -35,23 +30,6 @@ pub fn init() {
             },
         );
     });
-}
-
-/// Redirects old links to the checker and to the article, which used to be sections of this page.
-fn redirect_legacy_url(url: UrlState) {
-    let query = url.query_untracked();
-    let location = window().location();
-    let hash = location.hash().unwrap_or_default();
-
-    let is_checker_link = ["#own", "#which"].contains(&hash.as_str())
-        || query.view.analysis.is_some_and(|analysis| analysis.kind == AnalysisKind::Lease);
-    if is_checker_link {
-        let _ = location.replace(&untrack(|| url.checker_url()));
-    } else if query.params == Params::default()
-        && ARTICLE_ANCHORS.split(' ').any(|anchor| anchor == hash)
-    {
-        let _ = location.replace(&["learn.html", &hash].concat());
-    }
 }
 
 /// Replaces the static table with its component when the user interacts with it. If the settings

@@ -1,7 +1,7 @@
 //! Tracks which panel is open.
 
 use leptos::prelude::*;
-use locksim_params::{AnalysisKind, Query};
+use locksim_params::Query;
 
 /// A panel that edits the run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -23,10 +23,10 @@ impl Panel {
 
     /// Returns the panel that should be open when `query` is loaded, if any.
     pub fn opened_by(query: &Query) -> Option<Panel> {
-        match query.view.analysis {
-            Some(request) if request.kind == AnalysisKind::Search => Some(Panel::Faults),
-            Some(_) | None => query.compared_query().map(|_| Panel::Compare),
+        if query.view.search.is_some() {
+            return Some(Panel::Faults);
         }
+        query.compared_query().map(|_| Panel::Compare)
     }
 }
 

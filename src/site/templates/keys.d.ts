@@ -11,10 +11,6 @@ export interface Keys {
   {%- else -%}
   string | number
   {%- endif %};
-  {%- for old in Scope::Key.aliases_of(key.name) %}
-  /** @deprecated Use `{{ key.name }}`. */
-  "{{ old }}"?: Keys["{{ key.name }}"];
-  {%- endfor %}
 {%- endfor %}
   /** A second run, shown below this one. */
   compare?: string;

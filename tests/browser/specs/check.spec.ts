@@ -264,11 +264,11 @@ test("conflicting requirements get the best achievable value, and a limit links 
   await expect(caption(page)).toHaveText("Nothing is lost.");
 });
 
-test("legacy URLs and the link in the Options panel open the checker with the run's values", async ({ page }) => {
-  for (const suffix of ["&ask=lease", "#own", "#which"]) {
-    await page.goto(`./?service=redis&lease=60&pause=12&work=40${suffix}`);
-    await expect(page).toHaveURL(/check\.html\?service=redis&lease=60&work=40&pause=12$/);
-  }
+test("the link in the Options panel opens the checker with the run's values", async ({ page }) => {
+  await open(page, "service=redis&lease=60&pause=12&work=40");
+  await useTool(page, "Options");
+  await page.getByRole("link", { name: "Check these settings" }).click();
+  await expect(page).toHaveURL(/check\.html\?service=redis&lease=60&work=40&pause=12$/);
   await open(page, "library=client-go&scenario=outage&pause=60");
   await useTool(page, "Options");
   await expect(page.getByRole("link", { name: "Check these settings" })).toHaveAttribute(

@@ -55,8 +55,6 @@ test("every URL key works as an attribute, and global HTML attributes are ignore
   const table = reference.slice(reference.indexOf("<!-- keys -->"), reference.indexOf("<!-- end of keys -->"));
   const keys = [...table.matchAll(/^\| `([\w-]+)`/gm)].map((match) => match[1]);
   expect(keys).toContain("service");
-  // The element is always embedded, so it ignores the `embed` key.
-  keys.splice(keys.indexOf("embed"), 1);
   await openHost(page, baseURL!, SCRIPT);
   // The values need not be valid, because the test only inspects the generated link.
   const source = await page.evaluate(async (keys) => {

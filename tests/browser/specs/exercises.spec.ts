@@ -76,7 +76,7 @@ async function solveAll(page: Page, perform: typeof byTouch) {
       if (perform === byTouch) await page.waitForTimeout(500);
     }
     await slowExpect(caption(page)).toContainText("Not yet.");
-    await expect(page.locator(".notice:visible")).toHaveCount(0);
+    await expect(page.locator(".notice:not(.saving):visible")).toHaveCount(0);
     await act(["button", "Hint"]);
     await expect(page.locator(".hints li")).toHaveCount(1);
     for (const action of actions) await act(action);

@@ -243,12 +243,6 @@ test("the article's figures keep their proportions, and a link reveals its figur
   await expect(page.locator("#renewal canvas")).toBeInViewport();
 });
 
-test("an old link to a section of the article leads to the lesson's page", async ({ page }) => {
-  await page.goto("./#redlock");
-  await page.waitForURL(/learn\.html#redlock$/);
-  await expect(page.locator("#redlock")).toBeInViewport();
-});
-
 test("the slides carry out an experiment, show the map with its text, and go back", async ({ page }) => {
   await openLesson(page, "step=strip");
   await page.getByRole("button", { name: "Present" }).click();

@@ -56,9 +56,9 @@ test("a figure ends up the same with foreign keys", async ({ page }) => {
 });
 
 test("a key of the simulator is foreign to the checker and the lesson", async ({ page }) => {
-  await page.goto("check.html?embed=1&t=x");
+  await page.goto("check.html?present=1&map=1&t=x");
   await expect(page.locator("#answer h2")).toHaveText("How the check works");
-  await page.goto("learn.html?embed=1&t=x");
+  await page.goto("learn.html?map=1&t=x");
   await expect(diagram(page)).toBeVisible();
   await expect(page).toHaveURL(/learn\.html/);
   await expect(notices(page)).toHaveCount(0);

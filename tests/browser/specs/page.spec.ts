@@ -587,15 +587,11 @@ const PUBLISHED = [...VERSIONS.slice(0, VERSIONS.indexOf("];")).matchAll(/^ {4}"
 // The native test shows what each link simulates, and that it has no notice.
 test("published links with display options open, and restore their comparison and position", async ({ page }) => {
   test.slow();
-  const links = PUBLISHED.filter((link) => /\b(t|ask|compare|controls|exercise|map|present|state|veil)=/.test(link));
+  const links = PUBLISHED.filter((link) =>
+    /\b(t|ask|compare|controls|exercise|map|present|state|client-view)=/.test(link),
+  );
   expect(links.length).toBeGreaterThan(8);
   for (const link of links) {
-    if (link.includes("ask=lease")) {
-      await page.goto(`./?${link}`);
-      await expect(page.locator("#answer h2"), link).toBeVisible();
-      await expect(page.locator(".notice:not(.failure)"), link).toHaveCount(0);
-      continue;
-    }
     await open(page, link);
     await expect(caption(page), link).not.toBeEmpty();
     await expect(page.locator(".notice:not(.failure)"), link).toHaveCount(0);

@@ -80,12 +80,17 @@ test("the standalone exercises work from disk and in a sandbox", async ({ page, 
   await solve(page);
   await expect(page.locator(".submission textarea")).toHaveValue(/^exercises\.html\?/);
   expect(requests).toHaveLength(1);
+  await page.reload();
+  await expect(page.locator(".submission summary")).toHaveText("Submit: 1 of 13 solved");
   await openHost(
     page,
     baseURL!,
     `<iframe src="${baseURL}lock-exercises.html" sandbox="allow-scripts" width="900" height="700"></iframe>`,
   );
-  await solve(page.frameLocator("iframe"));
+  const frame = page.frameLocator("iframe");
+  await solve(frame);
+  await expect(frame.locator(".notice.saving")).toContainText("does not let this page save");
+  await expect(frame.locator(".submission summary")).toHaveText("Submit: 1 of 13 solved");
   expect(errors).toEqual([]);
 });
 

@@ -25,12 +25,6 @@ test("an ambiguous or out-of-range number shows an error next to its field", asy
   await expect(error).toHaveCount(0);
 });
 
-test("a legacy link to the map opens its run with a notice", async ({ page }) => {
-  await open(page, "pause=3&ask=map:lease.work");
-  await expect(page.locator("#simulator .cap")).toHaveText("Nothing is lost.");
-  await expect(page.locator("#simulator .notice")).toContainText("that map was removed");
-});
-
 test("the search finds a fault that breaks the lock, is stored in the URL, and shows the run where the user is looking", async ({
   page,
 }) => {

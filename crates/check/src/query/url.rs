@@ -3,7 +3,6 @@
 use std::borrow::Cow;
 
 use locksim_model::{ServiceKind, StorageCheckKind};
-use locksim_params::alias::{Scope, canonical_key};
 use locksim_params::library::LibraryId;
 use locksim_params::schema;
 use locksim_params::{
@@ -40,7 +39,7 @@ pub const SYMPTOM_KEY: &str = "symptom";
 /// Returns the lock settings that a query string mentions.
 pub fn keys_in(text: &str) -> KeySet {
     let pairs = form_urlencoded::parse(text.trim_start_matches('?').as_bytes());
-    pairs.filter_map(|(name, _)| lock_keys().find(|key| key.name == canonical_key(&name))).collect()
+    pairs.filter_map(|(name, _)| lock_keys().find(|key| key.name == name)).collect()
 }
 
 /// Returns the last value that a query string has for `key`.
@@ -84,7 +83,7 @@ impl CheckQuery {
         ];
         names.extend(RequirementKey::KEYWORDS);
         names.extend(lock_keys().map(|key| key.name));
-        PageKeys::new(&names, &[Scope::Key, Scope::Requirement], CheckQuery::accepts)
+        PageKeys::new(names, CheckQuery::accepts)
     }
 
     /// Returns whether each value in a query string is valid for its key, whatever the lock is.
@@ -112,8 +111,7 @@ impl CheckQuery {
 
     /// Parses one `name=value` pair, into `parser` if it is the value of a lock setting.
     fn parse_pair(&mut self, parser: &mut QueryParser, name: &str, value: &str) {
-        let current = canonical_key(name);
-        let is_named = |key: &&Key| key.name == current;
+        let is_named = |key: &&Key| key.name == name;
         let setting = lock_keys().find(is_named);
         let is_open = |key: &&Key| [UNKNOWN, ASSUMED].contains(&value) && *key != &schema::SERVICE;
         if let Some(key) = setting.filter(is_open) {
@@ -125,14 +123,14 @@ impl CheckQuery {
         {
             parser.parse_key(key, value);
         } else if value == UNSTATED
-            && let Some(name) = Requirements::names().find(|name| *name == current)
+            && let Some(name) = Requirements::names().find(|known| *known == name)
         {
             parser.mark_seen(name);
-        } else if let Some(key) = RequirementKey::from_keyword(current) {
+        } else if let Some(key) = RequirementKey::from_keyword(name) {
             let parsed = parser.parse_extra_key(key.keyword(), &RequirementKey::KIND, value);
             self.requirements = self.requirements.with(key, parsed.and_then(Value::duration));
         } else {
-            match current {
+            match name {
                 LONGEST_GAP_KEY => {
                     let gap = parser.parse_extra_key(LONGEST_GAP_KEY, &RequirementKey::KIND, value);
                     self.longest_gap = gap.and_then(Value::duration);

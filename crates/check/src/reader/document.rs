@@ -6,6 +6,7 @@ use super::comment::{Comment, Comments};
 use super::lock::{FoundLock, LockKind};
 use super::other_locks::{OtherLock, other_locks};
 use super::scan::{MAX_LOCKS, Scan};
+use super::source::file_dialect;
 
 /// The longest text that is read, in bytes.
 pub const MAX_TEXT_LEN: usize = 1 << 20;
@@ -17,17 +18,23 @@ pub enum ReadError {
     TooLong,
     /// The text has more than [`MAX_LOCKS`] locks.
     TooManyLocks,
+    /// The text is a diff of code with a lock.
+    Diff,
 }
 
 impl fmt::Display for ReadError {
     fn fmt(&self, formatter: &mut fmt::Formatter) -> fmt::Result {
+        const SHORTEN: &str = "Keep only the part that configures your lock.";
         match self {
-            ReadError::TooLong => write!(formatter, "The text is longer than 1 MB."),
+            ReadError::TooLong => write!(formatter, "The text is longer than 1 MB. {SHORTEN}"),
             ReadError::TooManyLocks => {
-                write!(formatter, "The text has more than {MAX_LOCKS} locks.")
+                write!(formatter, "The text has more than {MAX_LOCKS} locks. {SHORTEN}")
             }
-        }?;
-        write!(formatter, " Keep only the part that configures your lock.")
+            ReadError::Diff => formatter.write_str(
+                "The text is a diff, which mixes old lines with new ones and leaves out the other \
+                settings. Check the changed file instead.",
+            ),
+        }
     }
 }
 
@@ -64,7 +71,7 @@ pub enum StrayReason {
 ///
 /// # Errors
 ///
-/// Fails if the text is too long or has too many locks.
+/// Fails if the text is too long, has too many locks, or is a diff.
 pub fn read(text: &str) -> Result<Document, ReadError> {
     if text.len() > MAX_TEXT_LEN {
         return Err(ReadError::TooLong);
@@ -89,7 +96,20 @@ pub fn read(text: &str) -> Result<Document, ReadError> {
     let mut document =
         Document { others: other_locks(text, &locks), locks, stray_comments: Vec::new() };
     document.attach_comments(text);
+    if document != Document::default() && is_diff(text) {
+        return Err(ReadError::Diff);
+    }
     Ok(document)
+}
+
+/// Returns whether `text` has the header of a hunk, or a removed line and then an added one.
+fn is_diff(text: &str) -> bool {
+    let mut pairs = text.lines().zip(text.lines().skip(1));
+    let starts_change = |(line, next): (&str, &str)| {
+        line.starts_with("@@ -") || (line.starts_with('-') && next.starts_with('+'))
+    };
+    // A source file may have a diff in a string, but a diff indents its imports.
+    pairs.any(starts_change) && file_dialect(text).is_none()
 }
 
 /// Returns whether `part`, a piece of a text that is too long to read, has a lock. The piece may
@@ -101,7 +121,7 @@ pub fn has_lock(part: &str) -> bool {
         Ok(Document { locks, others, .. }) => {
             !others.is_empty() || locks.iter().any(|lock| !lock.is_ambiguous)
         }
-        Err(ReadError::TooLong | ReadError::TooManyLocks) => true,
+        Err(ReadError::TooLong | ReadError::TooManyLocks | ReadError::Diff) => true,
     }
 }
 
@@ -178,6 +198,12 @@ fn assigns(code: &str, variable: &str) -> bool {
 }
 
 /// Returns whether `text` has `name`, other than as a part of a longer name.
-pub fn has_name(text: &str, name: &str) -> bool {
-    text.split(|letter: char| !letter.is_alphanumeric() && letter != '_').any(|word| word == name)
+fn has_name(text: &str, name: &str) -> bool {
+    names(text).any(|word| word == name)
+}
+
+/// Returns the words in `text` that may be names in code.
+pub fn names(text: &str) -> impl Iterator<Item = &str> {
+    let words = text.split(|letter: char| !letter.is_alphanumeric() && letter != '_');
+    words.filter(|word| !word.is_empty())
 }

@@ -31,7 +31,7 @@ mod values;
 pub use comment::{COMMENT_MARKER, has_comment};
 pub(crate) use deployment::{DeploymentFact, Precedence, deployment_facts};
 pub use document::{
-    Document, MAX_TEXT_LEN, ReadError, StrayComment, StrayReason, has_lock, has_name, read,
+    Document, MAX_TEXT_LEN, ReadError, StrayComment, StrayReason, has_lock, names, read,
 };
 pub use edit::{Edit, Hunk, edit, fragment};
 pub use lock::{FoundLock, LockKind, Reading, Role};

@@ -299,7 +299,12 @@ impl<'a> Scan<'a> {
         let implied = option.implies.map(fixed);
 
         if !applies && !matches!(option.value, ValueSyntax::Opaque(_)) {
-            let remark = "the text does not show how this applies to the lock";
+            let before = self.source.text[..span.start].rsplit('\n').next().unwrap_or_default();
+            let remark = if self.source.dialect == Dialect::Yaml && before.starts_with('\t') {
+                "YAML does not allow a tab in its indentation"
+            } else {
+                "the text does not show how this applies to the lock"
+            };
             let mut readings = vec![unknown(option.key, remark)];
             if let Some(implied) = implied {
                 readings.push(unknown(implied.key, remark));

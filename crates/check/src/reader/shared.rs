@@ -24,6 +24,14 @@ pub struct SharedOption {
     value: Option<String>,
 }
 
+impl SharedOption {
+    /// Returns what two options have in common if they have the same effect on every lock: the name
+    /// of their library, their own name and their value.
+    pub fn effect(&self) -> (&'static str, &'static str, Option<&str>) {
+        (self.kind.name(), self.option.name, self.value.as_deref())
+    }
+}
+
 /// Returns the shared options of each library that `text` or its `file_name` mentions.
 pub fn shared_options(text: &str, file_name: &str) -> Vec<SharedOption> {
     let lowercase = [file_name, text].join("\n").to_ascii_lowercase();

@@ -1,9 +1,11 @@
 //! Joins the parts of a lock that a scan has found in several files.
 
-use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use super::facts::add_deployment_facts;
+use super::nearby::Nearby;
+use super::rivals::Rivals;
 use super::sources::{Message, SourceFile};
 use crate::input::Input;
 use crate::query::{CheckQuery, keys_in};
@@ -28,21 +30,87 @@ struct Entry<'a> {
     lock: &'a FoundLock,
 }
 
+/// The entries of a scan, and which of them inherit from which.
+struct Inheritance<'a> {
+    entries: Vec<Entry<'a>>,
+    /// For each entry, the indices of the nearest entries from which it may inherit.
+    sources: Vec<Vec<usize>>,
+    /// For each entry, the indices of those that have it as a source.
+    heirs: Vec<Vec<usize>>,
+}
+
+impl<'a> Inheritance<'a> {
+    fn of(files: &'a [SourceFile]) -> Inheritance<'a> {
+        let entries: Vec<Entry> = files.iter().flat_map(Entry::all_in).collect();
+        let mut defaults: BTreeMap<&str, Nearby<usize>> = BTreeMap::new();
+        let mut programs: BTreeMap<&str, Nearby<usize>> = BTreeMap::new();
+        for (index, Entry { file, lock }) in entries.iter().enumerate() {
+            if lock.defaults.is_some() {
+                defaults.entry(lock.kind.name()).or_default().add(file, index);
+            }
+            if lock.role == Role::Lock {
+                programs.entry(lock.kind.name()).or_default().add(file, index);
+            }
+        }
+
+        let sources_of = |entry: &Entry| {
+            let candidates = match entry.lock.role {
+                Role::Defaults => None,
+                Role::Lock => defaults.get(entry.lock.kind.name()),
+                Role::Flags | Role::Switch => programs.get(entry.lock.kind.name()),
+            };
+            let is_source = |other: &usize| entry.may_inherit_from(entries[*other]);
+            candidates.map(|nearby| nearby.nearest(entry.file, is_source)).unwrap_or_default()
+        };
+        let sources: Vec<Vec<usize>> = entries.iter().map(sources_of).collect();
+        let mut heirs = vec![Vec::new(); entries.len()];
+        for (heir, own) in sources.iter().enumerate() {
+            own.iter().for_each(|source| heirs[*source].push(heir));
+        }
+        Inheritance { entries, sources, heirs }
+    }
+
+    /// Returns whether other entries cover everything that the one at `index` says.
+    fn is_part(&self, index: usize) -> bool {
+        let entry = self.entries[index];
+        let heirs = |role| {
+            self.heirs[index].iter().filter(move |heir| self.entries[**heir].lock.role == role)
+        };
+        match entry.lock.role {
+            // A deployment without durations runs the program with its own.
+            Role::Lock => {
+                let replaces_entry = |flags: &usize| {
+                    self.sources[*flags] == [index]
+                        && self.entries[*flags].keeps_requirements_of(entry)
+                };
+                heirs(Role::Flags).any(replaces_entry) && heirs(Role::Switch).next().is_none()
+            }
+            Role::Flags => false,
+            // The requirements in a comment must not be dropped with their entry.
+            Role::Defaults | Role::Switch if !entry.lock.comment.is_empty() => false,
+            Role::Defaults => heirs(Role::Lock).next().is_some(),
+            Role::Switch => !self.sources[index].is_empty(),
+        }
+    }
+}
+
 /// Gives each lock the defaults that other files have for it, and removes each entry that is only a
 /// part of another. Returns the messages about that. What a lock still assumes afterward is
 /// unknown if another file may set it.
 pub(super) fn join_parts(files: &mut [SourceFile]) -> Vec<Message> {
     let mut messages = Vec::new();
-    let all: Vec<Entry> = files.iter().flat_map(Entry::all_in).collect();
-    let mut join = |entry: Entry| {
-        if entry.is_part(&all) {
+    let inheritance = Inheritance::of(files);
+    let rivals = Rivals::of(files);
+    let join = |(index, entry): (usize, &Entry)| {
+        if inheritance.is_part(index) {
             messages.push(Message::Notice(format!(
                 "{}:{} is not counted as a lock of its own, because it only configures others.",
                 entry.file.name, entry.lock.line
             )));
             return None;
         }
-        let sources = entry.sources(&all);
+        let sources: Vec<Entry> =
+            inheritance.sources[index].iter().map(|source| inheritance.entries[*source]).collect();
         if have_rival_comments(&sources) && entry.lock.comment.is_empty() {
             messages.push(Message::Error(format!(
                 "{}:{}: These flags may belong to several programs, whose comments differ. State their requirements in a comment of their own.",
@@ -50,21 +118,14 @@ pub(super) fn join_parts(files: &mut [SourceFile]) -> Vec<Message> {
             )));
         }
         let mut lock = entry.with_settings_of(&sources);
-        let is_rival =
-            |other: &&SourceFile| !other.shared_options.is_empty() && other.name != entry.file.name;
-        let mut rivals: Vec<&SourceFile> = files.iter().filter(is_rival).collect();
-        rivals.sort_by_cached_key(|other| Reverse(entry.file.closeness(other)));
-        for other in rivals {
-            for option in &other.shared_options {
-                lock.contest(option, &other.name);
-            }
-        }
+        rivals.contest(&mut lock, entry.file);
         Some(lock)
     };
-    let joined: Vec<Vec<FoundLock>> =
-        files.iter().map(|file| Entry::all_in(file).filter_map(&mut join).collect()).collect();
-    for (file, locks) in files.iter_mut().zip(joined) {
-        file.document.locks = locks;
+    let joined: Vec<Option<FoundLock>> = inheritance.entries.iter().enumerate().map(join).collect();
+
+    let mut joined = joined.into_iter();
+    for file in &mut *files {
+        file.document.locks = joined.by_ref().take(file.document.locks.len()).flatten().collect();
     }
     add_deployment_facts(files);
     messages
@@ -113,41 +174,6 @@ impl<'a> Entry<'a> {
             }
     }
 
-    /// Returns the nearest of the entries from which this one may inherit.
-    fn sources(self, all: &[Entry<'a>]) -> Vec<Entry<'a>> {
-        let candidates = all.iter().copied().filter(|other| self.may_inherit_from(*other));
-        let nearest = candidates.clone().map(|source| self.file.closeness(source.file)).max();
-        candidates.filter(|source| Some(self.file.closeness(source.file)) == nearest).collect()
-    }
-
-    /// Returns whether other entries cover everything that this one says.
-    fn is_part(self, all: &[Entry<'a>]) -> bool {
-        let with_role = |role| {
-            all.iter()
-                .filter(move |other| (other.lock.kind, other.lock.role) == (self.lock.kind, role))
-        };
-        let is_self = |source: &Entry| std::ptr::eq(source.lock, self.lock);
-        match self.lock.role {
-            // A deployment without durations runs the program with its own.
-            Role::Lock => {
-                let replaces_self = |flags: &Entry| {
-                    matches!(&flags.sources(all)[..], [only] if is_self(only))
-                        && flags.keeps_requirements_of(self)
-                };
-                with_role(Role::Flags).any(replaces_self)
-                    && !with_role(Role::Switch)
-                        .any(|switch| switch.sources(all).iter().any(is_self))
-            }
-            Role::Flags => false,
-            // The requirements in a comment must not be dropped with their entry.
-            Role::Defaults | Role::Switch if !self.lock.comment.is_empty() => false,
-            Role::Defaults => {
-                with_role(Role::Lock).any(|lock| lock.sources(all).iter().any(is_self))
-            }
-            Role::Switch => !self.sources(all).is_empty(),
-        }
-    }
-
     /// Returns whether this entry's comment changes none of the requirements of `program`.
     fn keeps_requirements_of(self, program: Entry) -> bool {
         let merged = Input::merge_pairs(&program.lock.comment, &self.lock.comment);
@@ -165,10 +191,18 @@ impl<'a> Entry<'a> {
     }
 
     /// Returns the lock with the settings of `sources`, which are unknown where those disagree.
-    fn with_settings_of(self, sources: &[Entry]) -> FoundLock {
+    fn with_settings_of<'s>(self, sources: &[Entry<'s>]) -> FoundLock {
         let mut lock = self.lock.clone();
+        let has_rival_comments = have_rival_comments(sources);
+        let mut seen = BTreeSet::new();
         for source in sources {
-            self.inherit_readings(&mut lock, *source, sources);
+            // Of the readings that say the same, the report cites the first.
+            let is_new = |reading: &&'s Reading| {
+                seen.insert((reading.key.map(|key| key.name), reading.name, &reading.value))
+            };
+            for reading in source.shared_readings().iter().filter(is_new) {
+                self.inherit_reading(&mut lock, reading, *source, sources);
+            }
 
             let is_program = source.lock.defaults.is_none();
             if is_program {
@@ -177,7 +211,7 @@ impl<'a> Entry<'a> {
                     .filter(|key| source.lock.absent.contains(key));
                 lock.absent = lock.absent.keys().chain(open).collect();
             }
-            if is_program && !have_rival_comments(sources) {
+            if is_program && !has_rival_comments {
                 // Each deployment has to confirm the defaults of the program's flags by itself.
                 let is_shared =
                     |pair: &&str| !keys_in(pair).keys().any(|key| source.lock.is_guess(key));
@@ -192,35 +226,39 @@ impl<'a> Entry<'a> {
         lock
     }
 
-    /// Gives `lock` the readings of `source`, one of `sources`, for the keys that this entry omits.
-    fn inherit_readings(self, lock: &mut FoundLock, source: Entry, sources: &[Entry]) {
-        for reading in source.shared_readings() {
-            let Some(key) = reading.key else { continue };
-            if self.lock.reading(key).is_some() {
-                continue;
-            }
+    /// Gives `lock` a `reading` of `source`, one of `sources`, if this entry omits its key.
+    fn inherit_reading(
+        self,
+        lock: &mut FoundLock,
+        reading: &Reading,
+        source: Entry,
+        sources: &[Entry],
+    ) {
+        let Some(key) = reading.key else { return };
+        if self.lock.reading(key).is_some() {
+            return;
+        }
 
-            let mut inherited = Reading {
-                file: Some(source.file.name.clone()),
-                span: lock.span.clone(),
-                ..reading.clone()
-            };
-            let agrees = |other: &Entry| {
-                let same = other.shared_readings().iter().filter(|other| other.key == reading.key);
-                same.map(|other| other.value == reading.value).min() == Some(true)
-            };
-            if !sources.iter().all(agrees) {
-                lock.candidates.push(inherited.clone());
-                inherited.value = None;
-                inherited.adds = None;
-                inherited.remark = "there is another default too".into();
-            }
+        let mut inherited = Reading {
+            file: Some(source.file.name.clone()),
+            span: lock.span.clone(),
+            ..reading.clone()
+        };
+        let agrees = |other: &Entry| {
+            let same = other.shared_readings().iter().filter(|other| other.key == reading.key);
+            same.map(|other| other.value == reading.value).min() == Some(true)
+        };
+        if !sources.iter().all(agrees) {
+            lock.candidates.push(inherited.clone());
+            inherited.value = None;
+            inherited.adds = None;
+            inherited.remark = "there is another default too".into();
+        }
 
-            if lock.reading(key).is_none() {
-                lock.readings.push(inherited);
-                lock.absent = lock.absent.without(key);
-                lock.assumed = lock.assumed.without(key);
-            }
+        if lock.reading(key).is_none() {
+            lock.readings.push(inherited);
+            lock.absent = lock.absent.without(key);
+            lock.assumed = lock.assumed.without(key);
         }
     }
 }

@@ -5,6 +5,8 @@
 
 mod facts;
 mod join;
+mod nearby;
+mod rivals;
 mod sources;
 
 use locksim_params::library::LibrarySpec;
@@ -63,7 +65,7 @@ impl ScanOptions {
 ///
 /// # Errors
 ///
-/// Fails if the text is too long or has too many locks.
+/// Fails if the text is too long, has too many locks, or is a diff.
 pub fn read_pasted(text: &str) -> Result<Document, ReadError> {
     let mut files = [SourceFile::read("your text", "", text)?];
     join::join_parts(&mut files);

@@ -39,7 +39,7 @@ pub struct Sources {
 }
 
 /// The folder of an application.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct Project {
     /// The folder with its build file, or else the one that is scanned.
     pub root: PathBuf,
@@ -70,7 +70,7 @@ impl SourceFile {
     ///
     /// # Errors
     ///
-    /// Fails if the text is too long or has too many locks.
+    /// Fails if the text is too long, has too many locks, or is a diff.
     pub fn read(name: &str, own_path: &str, text: &str) -> Result<SourceFile, ReadError> {
         let document = read(text)?;
         Ok(SourceFile {

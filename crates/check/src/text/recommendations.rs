@@ -20,7 +20,7 @@ use crate::adviser::{
 };
 use crate::input::Input;
 use crate::query::{CheckQuery, Setting, changed_settings, keys_in};
-use crate::reader::{edit, fragment};
+use crate::reader::{Edit, edit, fragment};
 
 /// Whether other files use a constant that a diff would change.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -70,14 +70,12 @@ impl FixText {
         input: &Input,
         usage_of: &dyn Fn(&str) -> ConstantUsage,
     ) -> FixText {
-        let Some(lock) = &input.found else { return self };
+        if input.found.is_none() {
+            return self;
+        }
         let proposed = CheckQuery::parse(&self.query).0.lock;
         let changes = changed_settings(&input.query.lock, &proposed);
-        let keys: Vec<&Key> = changes.iter().map(|setting| setting.key).collect();
-        // A comment that repeats a value would contradict the edited code.
-        let is_commented = keys.iter().any(|key| keys_in(&lock.comment).contains(key));
-        let may_edit = self.gain.is_none() && !input.contradicts_text() && !is_commented;
-        let edit = if may_edit { edit(text, lock, &proposed, &keys) } else { None };
+        let edit = self.edit_of(text, input);
         let mut changes_other_file = false;
         for name in edit.iter().flat_map(|edit| &edit.constants) {
             match usage_of(name) {
@@ -108,6 +106,25 @@ impl FixText {
             new: hunk.new,
         });
         FixText { code: hunks.collect(), ..self }
+    }
+
+    /// Returns the constants about which [`FixText::with_diff`] asks.
+    pub fn edited_constants(&self, text: &str, input: &Input) -> Vec<String> {
+        self.edit_of(text, input).map(|edit| edit.constants).unwrap_or_default()
+    }
+
+    /// Returns the edit that makes the fix in `text`, from which `input` was read, if there is one.
+    fn edit_of(&self, text: &str, input: &Input) -> Option<Edit> {
+        let lock = input.found.as_ref()?;
+        let proposed = CheckQuery::parse(&self.query).0.lock;
+        let changes = changed_settings(&input.query.lock, &proposed);
+        let keys: Vec<&Key> = changes.iter().map(|setting| setting.key).collect();
+        // A comment that repeats a value would contradict the edited code.
+        let is_commented = keys.iter().any(|key| keys_in(&lock.comment).contains(key));
+        if self.gain.is_some() || input.contradicts_text() || is_commented {
+            return None;
+        }
+        edit(text, lock, &proposed, &keys)
     }
 }
 

@@ -18,7 +18,7 @@ use crate::support::{
 
 #[test]
 fn slow_recovery_is_a_warning_if_no_limit_is_stated() {
-    let job = "library=shedlock&every=5m&work=2m&lease=3h&dbtime=on&hold=30";
+    let job = "library=shedlock&every=5m&work=2m&lease=3h&db-time=on&hold=30";
     for (input, parts) in [
         (job, ["after a crash", "3 h 6 min"]),
         ("service=postgres&workload=leader", ["host vanishes", "2 h 12 min"]),
@@ -32,7 +32,7 @@ fn slow_recovery_is_a_warning_if_no_limit_is_stated() {
 fn working_settings_are_kept_if_no_requirement_is_stated() {
     for input in [
         "library=patroni",
-        "library=shedlock&every=10&work=2&lease=30&hold=5&dbtime=on",
+        "library=shedlock&every=10&work=2&lease=30&hold=5&db-time=on",
         "library=laravel&every=1m&work=10&lease=1m&once=on",
     ] {
         assert!(assessment(input).current.problems().next().is_none(), "{input}");
@@ -41,7 +41,7 @@ fn working_settings_are_kept_if_no_requirement_is_stated() {
 
 #[test]
 fn longer_lease_time_is_preferred_to_watchdog_which_starts_from_its_default() {
-    let input = "library=redisson&renew=off&lease=10m&work=12m&freeze=60";
+    let input = "library=redisson&renew=off&lease=10m&work=12m&pause=60";
     assert_eq!(changes(input), "lease=20m");
     let input = "library=redisson&renew=off&lease=10m&work=12m&pause=5&wait=2m";
     assert_eq!((changes(input), redesigned(input).params().lease), (String::new(), seconds(30)));
@@ -55,7 +55,7 @@ fn longer_lease_time_is_preferred_to_watchdog_which_starts_from_its_default() {
 fn earlier_renewal_lets_node_redlock_survive_pause_without_slower_failover() {
     assert_eq!(
         changes(
-            "library=node-redlock&lease=5&renew=on&using=retried&tries=unlimited&work=60&freeze=2&wait=15"
+            "library=node-redlock&lease=5&renew=on&using=retried&tries=unlimited&work=60&pause=2&wait=15"
         ),
         "renew-threshold=4"
     );

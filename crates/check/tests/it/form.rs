@@ -9,7 +9,6 @@ use locksim_check::text::Report;
 use locksim_check::text::form::{CheckForm, FormField};
 use locksim_check::text::lookup::look_up;
 use locksim_model::StorageCheckKind;
-use locksim_params::alias::ALIASES;
 use locksim_params::library::LibrarySpec;
 use locksim_params::schema;
 use locksim_params::{KEYS, Key, Notice, Params, Query, ValueKind};
@@ -25,7 +24,7 @@ fn inputs(query: &CheckQuery) -> Vec<FormField> {
 #[test]
 fn page_keeps_exactly_the_keys_that_the_parser_knows() {
     let own = "protects store symptom allow unmodeled longest-gap skew outage wait acquire";
-    let names = KEYS.iter().map(|key| key.name).chain(ALIASES.iter().map(|alias| alias.old));
+    let names = KEYS.iter().map(|key| key.name);
     for name in names.chain(own.split(' ')).chain(["ref"]) {
         let pair = format!("{name}=1");
         let notices = CheckQuery::parse(&pair).1;
@@ -67,7 +66,7 @@ fn each_kind_of_field_says_that_a_comma_is_ambiguous() {
 
 #[test]
 fn query_rejects_scenario_parameters_and_invalid_values() {
-    for text in ["scenario=crash", "seed=3", "faults=crash:A:1", "ask=lease"] {
+    for text in ["scenario=crash", "seed=3", "faults=crash:A:1", "ask=search"] {
         assert!(CheckQuery::parse(text).1[0].to_string().starts_with("Unknown key"), "{text}");
     }
     assert!(
@@ -248,16 +247,6 @@ fn message_selects_lock_but_leaves_its_settings_unknown() {
     assert_eq!(
         described[0],
         "library=laravel&lease=unknown&every=unknown&work=3&symptom=job-stopped"
-    );
-}
-
-#[test]
-fn query_accepts_parameter_aliases() {
-    let (query, notices) = CheckQuery::parse("library=shedlock&dbtime=on&freeze=9&guards=work");
-    assert_eq!(notices, []);
-    assert_eq!(
-        query.print(),
-        "library=shedlock&lease=unknown&every=unknown&db-time=on&pause=9&protects=work"
     );
 }
 

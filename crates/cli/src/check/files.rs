@@ -2,29 +2,45 @@
 
 use std::fs::File;
 use std::io::{self, Read};
-use std::path::{MAIN_SEPARATOR, Path, absolute};
+use std::path::{MAIN_SEPARATOR, Path, PathBuf, absolute};
 
 use ignore::gitignore::Gitignore;
 use locksim_check::reader::{MAX_TEXT_LEN, ReadError, has_comment, has_lock};
 use locksim_check::scan::{Message, SourceFile, Sources};
+use locksim_params::printable;
+use rayon::prelude::*;
 
 use super::stream::any_window;
-use super::text::escape;
 use super::walk::{FileKind, file_paths, project_of, skipped_paths};
+use crate::input::read_text;
 
 /// The reason that a file cannot be scanned.
 enum FileError {
     Unreadable(io::Error),
-    OverLimit(ReadError),
+    Refused(ReadError),
+    /// The text, which has NUL characters and nothing that a scan uses.
+    NotText(String),
 }
 
 impl FileError {
     fn describe(&self, name: &str) -> String {
         match self {
             FileError::Unreadable(error) => format!("cannot read {name}: {error}."),
-            FileError::OverLimit(error) => format!("{name}: {error}"),
+            FileError::Refused(error) => format!("{name}: {error}"),
+            FileError::NotText(_) => format!(
+                "{name} is binary, UTF-32, or UTF-16 without a byte order mark. If it is text, save \
+                it as UTF-8."
+            ),
         }
     }
+}
+
+/// What a file in a directory adds to a scan.
+enum Entry {
+    File(Box<SourceFile>),
+    Message(Message),
+    /// A test, build output or an excluded file, which is only counted.
+    Excluded,
 }
 
 /// Reads stdin for `-`, each file, and the files with locks or their options in each directory.
@@ -57,80 +73,68 @@ pub fn read(arguments: &[&Path], excluded: &[String]) -> Sources {
 /// Adds the files below `root` to `sources`, with a message for each that cannot be read, and one
 /// that counts those that match `skipped`.
 fn read_directory(root: &Path, skipped: &Gitignore, sources: &mut Sources) {
-    let first = sources.files.len();
+    let read = |(position, path): (usize, Result<PathBuf, ignore::Error>)| match path {
+        Ok(path) => Some((position, read_entry(&path, root, skipped)?)),
+        Err(error) => Some((position, Entry::Message(Message::Skipped(error.to_string())))),
+    };
+    let mut entries: Vec<(usize, Entry)> =
+        file_paths(root).enumerate().par_bridge().filter_map(read).collect();
+    entries.sort_by_key(|(position, _)| *position);
+
     let mut skipped_count = 0;
-    for path in file_paths(root) {
-        let path = match path {
-            Ok(path) => path,
-            Err(error) => {
-                sources.messages.push(Message::Skipped(escape(&error.to_string())));
-                continue;
-            }
-        };
-
-        let own_path = path.strip_prefix(root).unwrap_or(&path);
-        let is_skipped = || skipped.matched_path_or_any_parents(own_path, false).is_ignore();
-        // A requirement must not be dropped with its file.
-        let is_commented = || any_window(&path, has_comment).unwrap_or(false);
-        match FileKind::of(&path) {
-            FileKind::Source if is_skipped() && !is_commented() => skipped_count += 1,
-            FileKind::Source => add_file(&path, own_path, sources),
-            FileKind::Other | FileKind::Deployment if is_commented() => {
-                add_file(&path, own_path, sources)
-            }
-            FileKind::Deployment if !is_skipped() => add_deployment_file(&path, sources),
-            FileKind::Other | FileKind::Deployment | FileKind::Prose => {}
+    for (_, entry) in entries {
+        match entry {
+            Entry::File(file) => sources.files.push(*file),
+            Entry::Message(message) => sources.messages.push(message),
+            Entry::Excluded => skipped_count += 1,
         }
-    }
-
-    for file in &mut sources.files[first..] {
-        file.project = file.path.as_deref().and_then(|path| project_of(path, root));
     }
 
     if skipped_count > 0 {
         let noun = if skipped_count == 1 { "file" } else { "files" };
         sources.messages.push(Message::Skipped(format!(
             "{skipped_count} {noun} in {} (tests, build output or --exclude).",
-            escape(&root.to_string_lossy())
+            root.display()
         )));
     }
 }
 
-fn add_if_relevant(file: SourceFile, sources: &mut Sources) {
-    if file.is_relevant() {
-        sources.files.push(file);
-    }
-}
-
-/// Adds a file that was found in a directory, and can only show facts about the deployment.
-fn add_deployment_file(path: &Path, sources: &mut Sources) {
-    let name = name_of(path);
-    match read_text(File::open(path)) {
-        Ok(text) => {
-            let mut file = SourceFile::read_deployment(&name, &with_slashes(path), &text);
-            file.path = absolute(path).ok();
-            add_if_relevant(file, sources);
-        }
-        Err(error) => {
-            sources.messages.push(Message::Skipped(FileError::Unreadable(error).describe(&name)))
-        }
-    }
-}
-
-/// Adds a file that was found in a directory. One that exceeds the reader's limits is an error only
-/// if it has a lock or a comment.
-fn add_file(path: &Path, own_path: &Path, sources: &mut Sources) {
-    let error = match open(path, own_path) {
-        Ok(file) => return add_if_relevant(file, sources),
-        Err(error) => error,
+/// Reads the file at `path`, which is below `root`. Returns `None` if a scan has no use for it.
+fn read_entry(path: &Path, root: &Path, skipped: &Gitignore) -> Option<Entry> {
+    let own_path = path.strip_prefix(root).unwrap_or(path);
+    let is_skipped = || skipped.matched_path_or_any_parents(own_path, false).is_ignore();
+    // A requirement must not be dropped with its file.
+    let is_commented = || any_window(path, has_comment).unwrap_or(false);
+    let result = match FileKind::of(path) {
+        FileKind::Source if is_skipped() && !is_commented() => return Some(Entry::Excluded),
+        FileKind::Source => open(path, own_path),
+        FileKind::Other | FileKind::Deployment if is_commented() => open(path, own_path),
+        FileKind::Deployment if !is_skipped() => open_deployment_file(path),
+        FileKind::Other | FileKind::Deployment | FileKind::Prose => return None,
     };
 
+    match result {
+        Ok(mut file) if file.is_relevant() => {
+            file.project = file.path.as_deref().and_then(|path| project_of(path, root));
+            Some(Entry::File(file.into()))
+        }
+        Ok(_) => None,
+        Err(error) => message_for(error, path).map(Entry::Message),
+    }
+}
+
+/// Returns the message for a file in a directory. One that the reader refuses is an error only if it
+/// has a lock or a comment.
+fn message_for(error: FileError, path: &Path) -> Option<Message> {
     let name = name_of(path);
     let has_lock_or_comment = |part: &str| has_comment(part) || has_lock(part);
-    sources.messages.push(match error {
+    Some(match &error {
         FileError::Unreadable(_) => Message::Skipped(error.describe(&name)),
-        FileError::OverLimit(ReadError::TooManyLocks) => Message::Error(error.describe(&name)),
-        FileError::OverLimit(ReadError::TooLong) => match any_window(path, has_lock_or_comment) {
+        FileError::NotText(text) if !has_lock_or_comment(&text.replace('\0', "")) => return None,
+        FileError::NotText(_) | FileError::Refused(ReadError::TooManyLocks | ReadError::Diff) => {
+            Message::Error(error.describe(&name))
+        }
+        FileError::Refused(ReadError::TooLong) => match any_window(path, has_lock_or_comment) {
             Ok(true) => Message::Error(format!(
                 "{name} has a lock or a `locksim:` comment, but is longer than 1 MB, so it was not \
                 checked. Move them to a smaller file. If it has no comment, you can --exclude it."
@@ -140,7 +144,15 @@ fn add_file(path: &Path, own_path: &Path, sources: &mut Sources) {
             }
             Err(error) => Message::Skipped(FileError::Unreadable(error).describe(&name)),
         },
-    });
+    })
+}
+
+/// Reads a file that can only show facts about the deployment.
+fn open_deployment_file(path: &Path) -> Result<SourceFile, FileError> {
+    let text = text_of(File::open(path))?;
+    let mut file = SourceFile::read_deployment(&name_of(path), &with_slashes(path), &text);
+    file.path = absolute(path).ok();
+    Ok(file)
 }
 
 /// Reads a file. `own_path` is the part of its `path` that may name a library.
@@ -155,8 +167,17 @@ fn parse(
     own_path: &Path,
     reader: io::Result<impl Read>,
 ) -> Result<SourceFile, FileError> {
-    let text = read_text(reader).map_err(FileError::Unreadable)?;
-    SourceFile::read(&name_of(path), &with_slashes(own_path), &text).map_err(FileError::OverLimit)
+    let text = text_of(reader)?;
+    let file = SourceFile::read(&name_of(path), &with_slashes(own_path), &text);
+    if !file.as_ref().is_ok_and(SourceFile::is_relevant) && text.contains('\0') {
+        return Err(FileError::NotText(text));
+    }
+    file.map_err(FileError::Refused)
+}
+
+fn text_of(reader: io::Result<impl Read>) -> Result<String, FileError> {
+    let text = reader.and_then(|reader| read_text(reader, MAX_TEXT_LEN));
+    text.map_err(FileError::Unreadable)?.ok_or(FileError::Refused(ReadError::TooLong))
 }
 
 /// Returns the name by which the output refers to the file at `path`.
@@ -164,17 +185,7 @@ fn name_of(path: &Path) -> String {
     if path == "-" {
         return "<stdin>".into();
     }
-    escape(&with_slashes(path.strip_prefix(".").unwrap_or(path)))
-}
-
-/// Reads a text of up to one byte more than the reader accepts.
-pub fn read_text(reader: io::Result<impl Read>) -> io::Result<String> {
-    // One more byte shows that the text is too long, without reading an endless stream.
-    let mut bytes = Vec::with_capacity(1 << 14);
-    reader?.take(MAX_TEXT_LEN as u64 + 1).read_to_end(&mut bytes)?;
-    // A replacement character is three bytes, which would push a binary file over the limit.
-    let replace = |chunk: &std::str::Utf8Chunk| if chunk.invalid().is_empty() { "" } else { "?" };
-    Ok(bytes.utf8_chunks().flat_map(|chunk| [chunk.valid(), replace(&chunk)]).collect())
+    printable(&with_slashes(path.strip_prefix(".").unwrap_or(path)))
 }
 
 /// Writes `path` the same way on every system. Windows accepts slashes, and Git requires them.

@@ -1,5 +1,6 @@
 //! The `locksim check` command.
 
+mod conditions;
 mod constants;
 mod files;
 mod json;
@@ -17,7 +18,9 @@ use locksim_check::query::{ALLOW_KEY, ASSUMED, KeywordSet};
 use locksim_check::scan::{CheckedLock, Message, ScanOptions, ScanResult, ScanStatus};
 use locksim_params::{Keyword, extract_query};
 
-use super::{Format, replace_nbsp, text_output, write_output};
+use self::constants::ConstantIndex;
+use crate::output::{print_message, replace_nbsp, text_output, write_output};
+use crate::{Format, parallel};
 
 /// The arguments of `locksim check`.
 #[derive(Args)]
@@ -74,13 +77,14 @@ pub fn check(args: &CheckArgs) -> ExitCode {
     let status = match scan_options(args, &pairs) {
         Ok(options) if paths.is_empty() => print(args, &ScanResult::of_pairs(&options)),
         Ok(options) => {
+            parallel::init();
             let mut sources = files::read(&paths, &args.exclude);
             let mut scan = ScanResult::of_files(&options, &mut sources);
-            scan.locks.iter_mut().for_each(|lock| add_diff(lock, &paths));
+            add_diffs(&mut scan.locks, &paths);
             print(args, &scan)
         }
         Err(error) => {
-            print_message(&error);
+            print_message(&error.to_string());
             ScanStatus::Incomplete
         }
     };
@@ -94,27 +98,26 @@ fn scan_options(args: &CheckArgs, pairs: &[&String]) -> Result<ScanOptions, Mess
     ScanOptions::new(join_pairs(&pairs), warnings)
 }
 
-/// Turns the fix of `lock` into a diff of its file, unless that would affect others among `paths`.
-fn add_diff(lock: &mut CheckedLock, paths: &[&Path]) {
-    let Some(file) = lock.file else { return };
-    let usage_of = |constant: &str| constants::usage_of(constant, file, paths);
-    let fix = lock.report.fix.take();
-    lock.report.fix = fix.map(|fix| fix.with_diff(&file.text, &lock.input, &usage_of));
-}
-
-fn print_message(message: &Message) {
-    eprintln!("{}", text::printable(&message.to_string()));
+/// Turns the fix of each lock into a diff of its file, unless that would affect others among `paths`.
+fn add_diffs(locks: &mut [CheckedLock], paths: &[&Path]) {
+    let constants = ConstantIndex::of(locks, paths);
+    for lock in locks {
+        let Some(file) = lock.file else { continue };
+        let usage_of = |constant: &str| constants.usage_of(constant, file);
+        let fix = lock.report.fix.take();
+        lock.report.fix = fix.map(|fix| fix.with_diff(&file.text, &lock.input, &usage_of));
+    }
 }
 
 /// Prints the result of a scan, and returns its status.
 fn print(args: &CheckArgs, scan: &ScanResult) -> ScanStatus {
-    scan.messages.iter().for_each(print_message);
+    scan.messages.iter().for_each(|message| print_message(&message.to_string()));
     let output = match args.format {
         Format::Text => text::format(scan, args.verbose),
         Format::Json => {
             // Every line of stdout is a lock.
             if let Some(summary) = scan.summary() {
-                eprintln!("{summary}");
+                print_message(&summary);
             }
             json::format(scan)
         }

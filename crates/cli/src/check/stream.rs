@@ -4,6 +4,10 @@ use std::fs::File;
 use std::io::{self, Read};
 use std::path::Path;
 
+use encoding_rs::Encoding;
+
+use crate::input::decode;
+
 /// The number of bytes at the start of a file that every window includes, because its imports are
 /// there.
 const HEAD_LEN: u64 = 1 << 14;
@@ -20,14 +24,14 @@ pub fn any_window(path: &Path, is_match: impl Fn(&str) -> bool) -> io::Result<bo
     let mut file = File::open(path)?;
     let mut window = Vec::new();
     file.by_ref().take(HEAD_LEN).read_to_end(&mut window)?;
-    if window.contains(&0) {
+    if window.contains(&0) && Encoding::for_bom(&window).is_none() {
         return Ok(false);
     }
 
     let head_len = window.len();
     loop {
         let count = file.by_ref().take(STEP_LEN).read_to_end(&mut window)?;
-        if is_match(&String::from_utf8_lossy(&window)) {
+        if is_match(&decode(&window)) {
             return Ok(true);
         }
         if (count as u64) < STEP_LEN {

@@ -15,13 +15,12 @@ use locksim_check::text::excerpt::NOT_MODELED;
 use locksim_check::text::form::{
     FormField, describe_source, format_setting_for_prose, lock_name, main_requirement,
 };
-use locksim_check::text::{
-    Cell, CodeSnippet, Conditions, FindingText, Report, Unchecked, describe_profiles,
-};
+use locksim_check::text::{Cell, CodeSnippet, FindingText, Report, Unchecked, describe_profiles};
 use locksim_params::library::CaveatOwner;
 use locksim_params::library::Renewer;
 use locksim_params::{KEYS, schema};
-use locksim_view::text::join_with_and;
+
+use super::conditions::SharedConditions;
 
 /// Returns the whole output of a scan.
 pub fn format(scan: &ScanResult, is_verbose: bool) -> String {
@@ -48,7 +47,7 @@ fn format_locks(scan: &ScanResult, is_verbose: bool) -> String {
     let others = scan.unmodeled_locks().map(|(file, other)| {
         format!("{}:{}: {}\n  {NOT_MODELED}", file.name, other.line, other.description)
     });
-    let mut shared = SharedConditions { locks, numbered: Vec::new() };
+    let mut shared = SharedConditions::of(locks);
     let sections: Vec<String> =
         locks.iter().map(|lock| format_lock(lock, &mut shared, is_verbose)).chain(others).collect();
 
@@ -61,7 +60,7 @@ fn format_locks(scan: &ScanResult, is_verbose: bool) -> String {
     if let Some(scope) = scope(locks) {
         output += &format!("\n{scope}");
     }
-    printable(&output)
+    output
 }
 
 /// Says what to state so that the requirements depend on no guess, if any do.
@@ -108,61 +107,6 @@ fn comment_start(file: &SourceFile, lock: &FoundLock) -> Option<&'static str> {
         Some("j2" | "service" | "sh" | "tmpl" | "tpl" | "yaml" | "yml") => Some("#"),
         Some(_) | None => Some(lock.comment_sign()),
     }
-}
-
-/// Numbers each condition that several locks have, so that only the first of them spells it out.
-struct SharedConditions<'a> {
-    locks: &'a [CheckedLock<'a>],
-    /// The clauses of the conditions that have been printed with a number, which is their position
-    /// from 1.
-    numbered: Vec<String>,
-}
-
-impl SharedConditions<'_> {
-    /// Returns the lines that state `conditions`, or refer to them.
-    fn state(&mut self, conditions: &[String]) -> Vec<String> {
-        let mut lines = Vec::new();
-        let mut references = Vec::new();
-        for condition in conditions {
-            let clause = Conditions::clause(condition);
-            let all = self.locks.iter().map(|lock| &lock.report.conditions);
-            let uses: Vec<&String> = (all.flat_map(|own| own.answer.iter().chain(&own.fix)))
-                .filter(|other| Conditions::clause(other) == clause)
-                .collect();
-            if let Some(index) = self.numbered.iter().position(|known| known == clause) {
-                references.push(format!("[{}]", index + 1));
-            } else if uses.len() > 1 {
-                self.numbered.push(clause.into());
-                let number = self.numbered.len();
-                // The locks may rely on it for different limits, which the sentence then cannot name.
-                if uses.iter().all(|other| *other == condition) {
-                    lines.push(format!("[{number}] {condition}"));
-                } else {
-                    lines.push(format!("[{number}] This assumes that {clause}"));
-                }
-            } else {
-                lines.push(condition.clone());
-            }
-        }
-
-        if !references.is_empty() {
-            lines.push(format!("Also assumed here: {}.", join_with_and(&references)));
-        }
-        lines
-    }
-}
-
-/// Removes the escape sequences that a user's text could send to the terminal.
-pub fn printable(text: &str) -> String {
-    text.replace(|letter: char| letter.is_control() && !matches!(letter, '\n' | '\t'), "?")
-}
-
-/// Escapes what a terminal or a CI log would take for a new line or a command.
-pub fn escape(name: &str) -> String {
-    let escape = |letter: char| {
-        if letter.is_control() { letter.escape_default().to_string() } else { letter.into() }
-    };
-    name.chars().map(escape).collect::<String>().replace("::", r":\x3a").replace("##[", r"##\x5b")
 }
 
 fn name(lock: &CheckedLock) -> String {

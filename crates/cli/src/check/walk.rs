@@ -6,8 +6,6 @@ use ignore::WalkBuilder;
 use ignore::gitignore::{Gitignore, GitignoreBuilder};
 use locksim_check::scan::Project;
 
-use super::text::escape;
-
 /// The extensions of the languages in which the reader finds locks.
 const SOURCE_EXTENSIONS: &[&str] = &[
     "cjs", "cts", "go", "groovy", "j2", "java", "js", "json", "jsx", "kt", "kts", "mjs", "mts",
@@ -85,10 +83,7 @@ pub fn skipped_paths(excluded: &[String]) -> Result<Gitignore, String> {
     builder.allow_unclosed_class(false);
     for glob in SKIPPED.iter().copied().chain(excluded.iter().map(String::as_str)) {
         builder.add_line(None, glob.strip_prefix("./").unwrap_or(glob)).map_err(|_| {
-            format!(
-                "Invalid value for --exclude: {}. Expected a glob as in .gitignore.",
-                escape(glob)
-            )
+            format!("Invalid value for --exclude: {glob}. Expected a glob as in .gitignore.")
         })?;
     }
     builder.build().map_err(|error| format!("Invalid value for --exclude: {error}."))

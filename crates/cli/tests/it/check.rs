@@ -137,7 +137,7 @@ fn stdin_may_be_text_binary_or_too_long() {
     let cases: [(&[u8], _, _); 4] = [
         (b"\xff\x1b ttl: 30\nloop_wait: 10", 0, ""),
         (b"sqs.receive(VisibilityTimeout=30)", 2, "We do not model SQS"),
-        (&binary, 2, "no lock found"),
+        (&binary, 2, "is binary"),
         (&[b' '; (1 << 20) + 1], 2, "longer than 1 MB"),
     ];
     for (input, code, message) in cases {

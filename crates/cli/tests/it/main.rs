@@ -1,6 +1,8 @@
 //! End-to-end tests of the `locksim` binary.
 
 mod check;
+mod files;
+mod grade;
 mod messages;
 mod ordinary;
 mod run;
@@ -104,37 +106,6 @@ fn limits_as_json_state_their_conditions() {
 }
 
 #[test]
-fn grade_prints_row_per_student_and_explains_rejections() {
-    let file = concat!(env!("CARGO_TARGET_TMPDIR"), "/homework.txt");
-    let solved = "Ada L. https://example.org/exercises.html?exercise=1&pause=9\r\n".repeat(13);
-    let others =
-        b"Ada L. exercise=77 \xff\x1b\nBob\texercise=1 exercise=2&scenario=check-pause&check=on&abort=on\nexercise=1&pause=9";
-    std::fs::write(file, [solved.as_bytes(), others].concat()).expect("the file is writable");
-    let output = locksim("grade", &[file]);
-    let lines: Vec<&str> = text(&output.stdout).lines().collect();
-    let prefixes = [
-        "name     score    solved  missing",
-        "Ada L.   1 of 13  1       2-13",
-        "Bob      1 of 13  2       1,3-13",
-        "no name  0 of 13",
-        "",
-        "line 14 (Ada L.): Invalid value for exercise: 77.",
-        "line 15 (Bob): exercise 1: Not yet.",
-        "line 16 (no name): Expected the student’s name",
-    ];
-    assert_eq!((output.status.code(), lines.len()), (Some(1), prefixes.len()));
-    assert!(
-        lines.iter().zip(prefixes).all(|(line, prefix)| line.starts_with(prefix)),
-        "{lines:#?}"
-    );
-
-    std::fs::write(file, solved).expect("the file is writable");
-    assert!(stdout_of("grade", &[file, "--exercises", "1"]).ends_with("1 of 1  1       none\n"));
-    assert!(text(&locksim("grade", &[file, "--exercises", "1,14"]).stderr).contains("1 to 13"));
-    assert!(text(&locksim("grade", &["nowhere"]).stderr).contains("cannot read nowhere"));
-}
-
-#[test]
 fn separate_arguments_are_equivalent_to_one_query() {
     for command in ["run", "limits", "check"] {
         let joined = locksim(command, &["service=redis&lease=60&work=4"]);
@@ -145,4 +116,66 @@ fn separate_arguments_are_equivalent_to_one_query() {
             joined
         );
     }
+}
+
+#[test]
+fn removed_spellings_are_rejected() {
+    let keys = "again=on dbtime=on down=hang job=checks lockdelay=9 mark=on maxsession=9 obey=on \
+                unlucky=on veil=on freeze=9 guards=work embed=on";
+    for pair in keys.split(' ') {
+        for command in ["run", "check"] {
+            let output = locksim(command, &["service=etcd", pair]);
+            assert_eq!(output.status.code(), Some(2), "{command} {pair}");
+            assert!(text(&output.stderr).contains("Unknown key"), "{command} {pair}");
+        }
+    }
+    for (query, message) in [
+        ("scenario=custom&faults=cut:A-service:2:7", "Invalid entry 1"),
+        ("scenario=custom&faults=cu:A-service:2:7", "Invalid entry 1"),
+        ("library=redsync&tries=endless", "Invalid value for tries"),
+        ("ask=map", "Invalid value for ask"),
+        ("ask=lease", "Invalid value for ask"),
+    ] {
+        let output = locksim("run", &[query]);
+        assert_eq!(output.status.code(), Some(2), "{query}");
+        assert!(text(&output.stderr).contains(message), "{query}");
+    }
+    assert!(text(&locksim("search", &["--kinds=cut"]).stderr).contains("Unknown fault kind"));
+}
+
+#[test]
+fn seventeenth_fault_is_refused_with_the_limit() {
+    let faults = format!("faults={}", vec!["crash:A:1"; 17].join(","));
+    let output = locksim("run", &["scenario=custom", &faults]);
+    assert_eq!(text(&output.stderr), "error: A run can have at most 16 faults.\n");
+}
+
+/// Asserts that a terminal or a CI runner would only display what a command has printed.
+fn assert_inert(output: &Output) {
+    let printed = [text(&output.stdout), text(&output.stderr)].concat();
+    let has_command = printed.lines().any(|line| line.trim_start().starts_with("::"));
+    assert!(!has_command && !printed.contains("##[") && !printed.contains("##vso["), "{printed}");
+    assert!(!printed.contains(['\r', '\u{1b}', '\u{202e}']), "{printed}");
+}
+
+#[test]
+fn arguments_stay_inert_in_messages() {
+    for attack in ["\n::error::x", "\r::error::x", "##[error]x", "##vso[a]", "\u{1b}[2J\u{202e}"] {
+        let value = format!("lease={attack}x");
+        let key = format!("a{attack}=1");
+        for (command, arguments) in [
+            ("run", ["", &value]),
+            ("run", ["", &key]),
+            ("limits", ["", &value]),
+            ("search", ["--bad", attack]),
+            ("check", ["service=etcd", &value]),
+            ("check", ["--", attack]),
+            ("grade", ["--", attack]),
+        ] {
+            let output = locksim(command, &arguments);
+            assert!(!output.status.success() && !output.stderr.is_empty(), "{arguments:?}");
+            assert_inert(&output);
+        }
+    }
+    assert_inert(&locksim("run", &["lease=%0A::error::x"]));
 }

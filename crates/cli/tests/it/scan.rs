@@ -238,7 +238,7 @@ fn file_name_cannot_issue_a_command_to_a_ci_log() {
     let output = scan(folder.path(), &files, &[".", "work=9"]);
     let printed = [text(&output.stdout), text(&output.stderr)].concat();
     assert!(
-        printed.contains(r"a\n:\x3aerror:\x3ab.py:1") && printed.contains("3 of 3"),
+        printed.contains(r"a\n\u003a:error::b.py:1") && printed.contains("3 of 3"),
         "{printed}"
     );
     assert!(!printed.contains("::error") && !printed.contains("##["), "{printed}");

@@ -4,8 +4,8 @@ use locksim_model::search::{Bounds, FaultKinds, SearchProgress, SearchResult};
 use locksim_model::{
     Duration, FaultKind, Outcome, OutcomeClass, Property, ServiceKind, Setup, StorageCheckKind,
 };
-use locksim_params::search::parse_kinds;
-use locksim_params::{AnalysisOptions, Params, Query, RenewalChoice, Resolved};
+use locksim_params::search::{self, parse_kinds, print_bounds};
+use locksim_params::{Params, Query, RenewalChoice, Resolved};
 use locksim_test_support::{
     parse_bounds, resolve_query, seconds, services_with_tokens, start_search, sweep,
 };
@@ -332,10 +332,10 @@ fn progress_is_monotonic_and_tracks_work_done() {
 #[test]
 fn bounds_parse_and_print_consistently() {
     for text in ["overwritten:1", "lost-update:4:pause.delay", "double:0:jump", "late:2:none"] {
-        assert_eq!(parse_bounds(text).print(), text);
+        assert_eq!(print_bounds(parse_bounds(text)), text);
     }
     assert_eq!(parse_bounds(""), Bounds::default());
-    assert_eq!(parse_bounds("late").print(), "late:1");
+    assert_eq!(print_bounds(parse_bounds("late")), "late:1");
     for (text, prefix) in [
         ("worse", "Invalid property: worse. Expected one of lost-update, overwritten, duplicate"),
         ("late:5", "Invalid number of faults: 5. Expected 0 to 4."),
@@ -347,7 +347,7 @@ fn bounds_parse_and_print_consistently() {
         ("late:1:pause.", "Missing fault kind. Expected any of pause.crash"),
         ("late:1:pause:2", "Unexpected extra option: 2."),
     ] {
-        let message = Bounds::parse(text).expect_err(text);
+        let message = search::parse_bounds(text).expect_err(text);
         assert!(message.starts_with(prefix), "{message}");
     }
 }

@@ -2,8 +2,9 @@
 
 use locksim_model::search::{Bounds, FaultKinds, SearchAnswer};
 use locksim_model::{EventKind, Outcome, Property, Trace};
+use locksim_params::Resolved;
 use locksim_params::search::parse_kinds;
-use locksim_params::{AnalysisOptions, Resolved};
+use locksim_params::search::{parse_bounds, print_bounds};
 use locksim_test_support::{
     any_setups, query_string, resolve_query, run_query, sample, start_search, sweep,
 };
@@ -35,7 +36,7 @@ fn assert_agree_on(base: Resolved, kinds: FaultKinds, max_faults: u8) {
             assert!(
                 property.occurred_in(&outcome),
                 "{query} {}: replay has no violation",
-                bounds.print()
+                print_bounds(bounds)
             );
             let added = found.faults.len() - base.setup().faults.len();
             (added, schedule_size(found, added).expect("added faults should start"))
@@ -44,9 +45,9 @@ fn assert_agree_on(base: Resolved, kinds: FaultKinds, max_faults: u8) {
             .iter()
             .enumerate()
             .find_map(|(faults, tried)| tried.best(property).map(|size| (faults, size.clone())));
-        assert_eq!(smallest, best, "{query} {}", bounds.print());
+        assert_eq!(smallest, best, "{query} {}", print_bounds(bounds));
         let all: u64 = tried.iter().map(Enumeration::schedules).sum();
-        assert!(found.runs <= all, "{query} {}: {} of {all}", bounds.print(), found.runs);
+        assert!(found.runs <= all, "{query} {}: {} of {all}", print_bounds(bounds), found.runs);
     }
 }
 
@@ -159,7 +160,7 @@ fn search_tries_a_pause_that_only_delays_the_report_of_a_loss() {
 fn search_can_delay_write_of_second_attempt() {
     let query = "lease=2&renew=off&abort=on&retry-work=on&faults=pause:A:work:3,crash:B:0";
     assert_agree(query, parse_kinds("delay", '.').expect("fault kind should be valid"), 1);
-    let bounds = Bounds::parse("late:1:delay").expect("bounds should be valid");
+    let bounds = parse_bounds("late:1:delay").expect("bounds should be valid");
     assert!(start_search(&small(query), bounds).finish().counterexample.is_some());
 }
 

@@ -2,7 +2,8 @@
 
 use locksim_model::search::{Bounds, FaultKinds};
 use locksim_model::{FaultKind, Outcome, Property, ServiceKind, Setup};
-use locksim_params::{AnalysisOptions, Params, Query, Resolved};
+use locksim_params::search::{parse_bounds, print_bounds};
+use locksim_params::{Params, Query, Resolved};
 use locksim_test_support::{
     custom_setups, resolve_query, sample, seeded, start_search, sweep, update_setups,
 };
@@ -68,7 +69,7 @@ fn counterexample_reproduces_violation_from_url() {
         assert!(
             bounds.property.occurred_in(&Outcome::of(parsed.run().setup())),
             "{} {query}",
-            bounds.print()
+            print_bounds(bounds)
         );
         assert_within(bounds, &resolved, witness).expect(&query);
     }
@@ -78,7 +79,7 @@ fn counterexample_reproduces_violation_from_url() {
 #[test]
 fn search_tries_client_clock_jump_if_lease_expires_by_client_clocks() -> Result<(), TestCaseError> {
     let run = resolve_query("service=shedlock&scenario=custom");
-    let bounds = Bounds::parse("double:1:jump").expect("bounds should be valid");
+    let bounds = parse_bounds("double:1:jump").expect("bounds should be valid");
     let found = start_search(&run, bounds)
         .finish()
         .counterexample
@@ -91,6 +92,6 @@ proptest! {
 
     #[test]
     fn bounds_round_trip(bounds in any_bounds()) {
-        prop_assert_eq!(Bounds::parse(&bounds.print()), Ok(bounds));
+        prop_assert_eq!(parse_bounds(&print_bounds(bounds)), Ok(bounds));
     }
 }

@@ -2,8 +2,9 @@
 
 use locksim_model::search::{Bounds, FaultKinds};
 use locksim_model::{Duration, Property, ServiceKind};
+use locksim_params::search::parse_bounds;
 use locksim_params::search::parse_kinds;
-use locksim_params::{AnalysisOptions, Params, Resolved, Scenario};
+use locksim_params::{Params, Resolved, Scenario};
 use locksim_test_support::{resolve_query, seconds, start_search, sweep};
 
 use crate::support::model_checker::{CheckResult, SAFE_CASES, ScheduleModel, VIOLATING_CASES};
@@ -90,7 +91,7 @@ fn model_checker_agrees_for_two_faults() {
 #[test]
 fn benchmark_cases_have_expected_results() {
     let agree = |(query, bounds)| {
-        assert_agree(resolve_custom(query), Bounds::parse(bounds).expect("bounds should be valid"))
+        assert_agree(resolve_custom(query), parse_bounds(bounds).expect("bounds should be valid"))
     };
     for checked in SAFE_CASES.map(agree) {
         assert!(!checked.has_violation);

@@ -2,7 +2,6 @@
 //! `controls=lease,pause`.
 
 use super::{CONNECTION_KEYS, KEYS, Key};
-use crate::alias::Scope;
 
 /// The names of the controls that do not correspond to a URL parameter.
 pub const EXTRA_CONTROLS: [&str; 3] = ["steps", "tools", "next"];
@@ -112,7 +111,7 @@ impl Controls {
                 Some(name) => (name, true),
                 None => (entry, false),
             };
-            match controls.with(Scope::Key.canonical(name), locked) {
+            match controls.with(name, locked) {
                 Some(extended) => controls = extended,
                 None => invalid.push(entry),
             }
@@ -170,7 +169,7 @@ mod tests {
 
     #[test]
     fn invalid_entries_are_reported_and_valid_entries_kept() {
-        for invalid in ["", "foo", "pause;lease", "t", "embed", "steps:locked", "pause:lock"] {
+        for invalid in ["", "foo", "pause;lease", "t", "theme", "steps:locked", "pause:lock"] {
             assert_eq!(Controls::parse(invalid), (Controls::NONE, vec![invalid]), "{invalid}");
         }
         let (controls, invalid) = Controls::parse("foo,pause:locked,,bar");

@@ -5,14 +5,13 @@ use std::ops::RangeInclusive;
 use locksim_model::{Anchor, ClientId, Duration, FaultList, Start};
 
 use super::controls::Controls;
-use crate::alias::Scope;
-use crate::analysis_request::AnalysisRequest;
 use crate::durations::{
     MICROS_PER_MILLI, MINUTES_THRESHOLD, humanize_duration, parse_decimal, parse_duration,
     print_duration,
 };
 use crate::quiz::{Quiz, QuizSubject};
 use crate::quoting::quotable;
+use crate::search_request::SearchRequest;
 use crate::start_times::StartTimes;
 use crate::{Keyword, faults, ranges, typed_number};
 
@@ -38,8 +37,8 @@ pub enum Value {
     Controls(Controls),
     /// A quiz, or `None` for the keyword `none`.
     Quiz(Option<Quiz>),
-    /// An analysis request, or `None` for the keyword `none`.
-    Analysis(Option<AnalysisRequest>),
+    /// A search request, or `None` for the keyword `none`.
+    Search(Option<SearchRequest>),
 }
 
 impl Value {
@@ -83,9 +82,9 @@ impl Value {
         if let Value::Quiz(quiz) = self { Some(quiz) } else { None }
     }
 
-    /// Returns the optional request if this is a [`Value::Analysis`].
-    pub fn analysis(self) -> Option<Option<AnalysisRequest>> {
-        if let Value::Analysis(request) = self { Some(request) } else { None }
+    /// Returns the optional request if this is a [`Value::Search`].
+    pub fn search(self) -> Option<Option<SearchRequest>> {
+        if let Value::Search(request) = self { Some(request) } else { None }
     }
 
     /// Returns the on/off state if this is a [`Value::Switch`].
@@ -122,8 +121,8 @@ pub enum ValueKind {
     Controls,
     /// A quiz subject, optionally followed by `~` and the time that the question refers to.
     Quiz,
-    /// An analysis kind, optionally followed by a colon and its options.
-    Analysis,
+    /// The keyword `search`, optionally followed by a colon and its bounds.
+    Search,
 }
 
 impl ValueKind {
@@ -151,8 +150,7 @@ impl ValueKind {
                 .find(|keyword| **keyword == text)
                 .map(|keyword| Value::Keyword(keyword)),
             ValueKind::SecondsOr(_, keywords) | ValueKind::IntegerOr(_, keywords)
-                if let Some(keyword) =
-                    keywords.iter().find(|keyword| Scope::Value.canonical(text) == **keyword) =>
+                if let Some(keyword) = keywords.iter().find(|keyword| text == **keyword) =>
             {
                 Some(Value::Keyword(keyword))
             }
@@ -189,9 +187,9 @@ impl ValueKind {
                 Some(Value::Controls(controls))
             }
             ValueKind::Quiz => parse_quiz(text).map(Value::Quiz),
-            ValueKind::Analysis if text == NONE_KEYWORD => Some(Value::Analysis(None)),
-            ValueKind::Analysis => {
-                AnalysisRequest::parse(text).map(|request| Value::Analysis(Some(request)))
+            ValueKind::Search if text == NONE_KEYWORD => Some(Value::Search(None)),
+            ValueKind::Search => {
+                SearchRequest::parse(text).map(|request| Value::Search(Some(request)))
             }
         }
     }
@@ -211,7 +209,7 @@ impl ValueKind {
             (_, Value::Starts(starts)) => print_starts(&starts),
             (_, Value::Controls(controls)) => controls.print(),
             (_, Value::Quiz(quiz)) => print_quiz(quiz),
-            (_, Value::Analysis(request)) => {
+            (_, Value::Search(request)) => {
                 request.map_or(NONE_KEYWORD.into(), |request| request.text())
             }
         }
@@ -267,7 +265,7 @@ impl ValueKind {
             | ValueKind::Starts
             | ValueKind::Controls
             | ValueKind::Quiz
-            | ValueKind::Analysis => return None,
+            | ValueKind::Search => return None,
         };
         Some((self.print(bounds.0), self.print(bounds.1)))
     }
@@ -316,8 +314,8 @@ impl ValueKind {
             ValueKind::Controls => {
                 "none, or a comma-separated list of controls, such as service:locked,pause,steps".into()
             }
-            ValueKind::Analysis => {
-                "none, search or lease, with any options after a colon (at most 136 characters from a-z, 0-9 and .~:_-)".into()
+            ValueKind::Search => {
+                "none, or search with any options after a colon (at most 136 characters from a-z, 0-9 and .~:_-)".into()
             }
             ValueKind::Quiz => "none, stored, holder or loss, optionally followed by ~ and a time in seconds".into(),
         }
@@ -353,7 +351,7 @@ fn print_starts(starts: &StartTimes) -> String {
 /// The keyword that leaves a value to the scenario or the client library.
 pub const AUTO: &str = "auto";
 
-/// The keyword that turns off the quiz or the analysis.
+/// The keyword that turns off the quiz or the search.
 const NONE_KEYWORD: &str = "none";
 
 fn parse_quiz(text: &str) -> Option<Option<Quiz>> {

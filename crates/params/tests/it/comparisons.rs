@@ -4,9 +4,9 @@ use locksim_model::{
     ClientId, Duration, Event, EventKind, FaultList, ServiceKind, StorageCheckKind, Trace,
 };
 use locksim_params::{
-    AnalysisRequest, ComparisonTarget, Controls, KEYS, Key, MAX_PRINTED_LEN, Notice, Params, Query,
-    Quiz, QuizSubject, Scenario, StartTimes, Value, ValueKind, ViewOptions, alternative_service,
-    control_names, ranges, schema,
+    ComparisonTarget, Controls, KEYS, Key, MAX_PRINTED_LEN, Notice, Params, Query, Quiz,
+    QuizSubject, Scenario, SearchRequest, StartTimes, Value, ValueKind, ViewOptions,
+    alternative_service, control_names, ranges, schema,
 };
 use locksim_test_support::{custom_setups, seeded, update_setups};
 use proptest::prelude::*;
@@ -231,8 +231,8 @@ fn long_value(key: &Key, taken: Option<Value>) -> Value {
             let at = Some(Duration::from_micros(3_599_999_999));
             Value::Quiz(Some(Quiz { subject: QuizSubject::Stored, at }))
         }
-        ValueKind::Analysis => {
-            let text = ["search:", &"a".repeat(AnalysisRequest::MAX_LEN - 7)].concat();
+        ValueKind::Search => {
+            let text = ["search:", &"a".repeat(SearchRequest::MAX_LEN - 7)].concat();
             key.kind.parse(&text).expect("request fits MAX_LEN")
         }
     }
@@ -350,8 +350,8 @@ fn comparison_is_restored_when_second_run_becomes_valid() {
 
 #[test]
 fn recommended_lease_is_set_in_both_runs() {
-    let mut query = *Query::parse("compare=storage:fencing&ask=lease").0;
+    let mut query = *Query::parse("compare=storage:fencing&ask=search").0;
     let lease = Duration::from_secs(6);
     query.set_params(Params { lease, ..*query.params.resolve().params() });
-    assert_eq!(query.print(), "lease=6&ask=lease&compare=storage:fencing");
+    assert_eq!(query.print(), "lease=6&ask=search&compare=storage:fencing");
 }

@@ -1,6 +1,5 @@
 //! Integration tests of the URL parameters, scenarios and library catalog.
 
-mod aliases;
 mod comparisons;
 mod library;
 mod page_keys;

@@ -1,6 +1,5 @@
 //! Tests which keys of a URL are a page's own, likely typos, or foreign.
 
-use locksim_params::alias::{ALIASES, Scope};
 use locksim_params::{KEYS, PageKeys, Query};
 
 /// Returns the notices that the simulator's page shows for a query string.
@@ -22,9 +21,8 @@ fn foreign_keys_are_dropped_wherever_they_stand() {
 }
 
 #[test]
-fn own_keys_and_old_spellings_keep_their_text_and_name_a_run() {
-    let old = ALIASES.iter().filter(|alias| alias.scope == Scope::Key).map(|alias| alias.old);
-    let names = KEYS.iter().map(|key| key.name).chain(old).chain(["fencing", "compare", "%6Cease"]);
+fn own_keys_keep_their_text_and_name_a_run() {
+    let names = KEYS.iter().map(|key| key.name).chain(["fencing", "compare", "%6Cease"]);
     for name in names.filter(|name| *name != "t") {
         let (keys, pair) = (PageKeys::of_run(), format!("{name}=a%26b+c"));
         assert_eq!(keys.drop_foreign(&pair), pair);
@@ -44,7 +42,6 @@ fn likely_typo_gets_a_notice_that_names_the_intended_key() {
         ("db_time", "on", "db-time"),
         ("clienta", "checks", "client-a"),
         ("Clients", "4", "clients"),
-        ("vail", "on", "client-view"),
         ("fensing", "on", "fencing"),
         ("comprae", "lease:4", "compare"),
         ("fault", "crash:C:2", "faults"),

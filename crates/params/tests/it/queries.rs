@@ -3,8 +3,8 @@
 use locksim_model::{Duration, ServiceKind, Trace};
 use locksim_params::library::LibraryId;
 use locksim_params::{
-    AnalysisRequest, Controls, KEYS, Keyword, MAX_QUERY_LEN, Notice, Params, Query, Quiz,
-    QuizSubject, Scenario, ThemeChoice, ValueKind, ViewOptions, control_names,
+    Controls, KEYS, Keyword, MAX_QUERY_LEN, Notice, Params, Query, Quiz, QuizSubject, Scenario,
+    SearchRequest, ThemeChoice, ValueKind, ViewOptions, control_names,
 };
 use locksim_test_support::{custom_setups, seeded, update_setups};
 use proptest::prelude::*;
@@ -120,9 +120,9 @@ fn quizzes() -> impl Strategy<Value = Quiz> {
         .prop_map(|(subject, at)| Quiz { subject, at })
 }
 
-fn analysis_requests() -> impl Strategy<Value = AnalysisRequest> {
-    "(search|lease)(:[a-z0-9.~:_-]{0,100})?"
-        .prop_map(|text| AnalysisRequest::parse(&text).expect("request is valid"))
+fn search_requests() -> impl Strategy<Value = SearchRequest> {
+    "search(:[a-z0-9.~:_-]{0,100})?"
+        .prop_map(|text| SearchRequest::parse(&text).expect("request is valid"))
 }
 
 /// Generates plausible query strings.
@@ -167,16 +167,16 @@ proptest! {
     #[test]
     fn params_and_view_options_round_trip(
         given in prop_oneof![update_setups(), custom_setups(ServiceKind::ALL)],
-        embed in any::<bool>(),
+        switch in any::<bool>(),
         theme in proptest::sample::select(ThemeChoice::ALL),
         time in (0_u64..3_600_000).prop_map(Duration::from_millis),
         controls in controls(),
         quiz in proptest::option::of(quizzes()),
-        analysis in proptest::option::of(analysis_requests()),
+        search in proptest::option::of(search_requests()),
     ) {
-        let (present, impossible, exercise) = (quiz.is_some(), analysis.is_some(), (time.as_micros() % 100) as u8);
-        let library = LibraryId::ALL.iter().copied().find(|it| embed && it.spec().service == given.service);
-        let view = ViewOptions { embed, theme, time, controls, explanation: embed, state: embed, quiz, analysis, compare: None, map: present, client_view: embed, present, exercise, impossible };
+        let (present, impossible, exercise) = (quiz.is_some(), search.is_some(), (time.as_micros() % 100) as u8);
+        let library = LibraryId::ALL.iter().copied().find(|it| switch && it.spec().service == given.service);
+        let view = ViewOptions { theme, time, controls, explanation: switch, state: switch, quiz, search, compare: None, map: present, client_view: switch, present, exercise, impossible };
         let given = Params { library, ..given };
         let query = Query { params: given, view };
         let (reparsed, notices) = Query::parse(&query.print());
@@ -310,8 +310,7 @@ fn faults_beyond_sixteen_are_reported_and_dropped() {
     assert_eq!(fault_notices(&sixteen), Vec::<String>::new());
     let more = vec!["crash:A:1"; 18].join(",");
     let messages = fault_notices(&more);
-    assert_eq!(messages.len(), 2, "{messages:?}");
-    assert!(messages[0].contains("Invalid entry 17 in faults"), "{messages:?}");
+    assert_eq!(messages, ["A run can have at most 16 faults. Ignoring the rest."]);
     let (query, _) = Query::parse(&format!("scenario=custom&faults={more}"));
     assert_eq!(query.params.faults.len(), 16);
 }
@@ -352,13 +351,6 @@ fn notices_for_invalid_faults_are_capped() {
         assert_eq!(query.params.scenario, Scenario::Custom);
         assert!(notices.len() <= 9, "{piece}: {} notices", notices.len());
         Trace::of(query.run().setup());
-    }
-}
-
-#[test]
-fn legacy_map_url_opens_run_with_notice() {
-    for url in ["pause=3&ask=map", "ask=map:lease.work&pause=3"] {
-        assert_eq!(Query::parse(url), (Query::parse("pause=3").0, vec![Notice::MapRemoved]));
     }
 }
 

@@ -98,7 +98,7 @@ pub static EXERCISES: &[Exercise] = &[
         goal: Break(bounds(LostUpdate, 1, &[Pause])),
         hints: &[
             "Storage rejects token 33 only after it has seen 34. When does it first see 34?",
-            "Client A must write after B reads but before B writes. Try a pause slightly longer than the lease.",
+            "Client A must write after B reads but before B writes. Client B works for less than a second, so try a pause only 0.2\u{a0}s longer than the lease.",
         ],
         takeaway: "Checking fencing tokens only on writes keeps the writes in order, but a stale holder can still write after the new holder has read.",
     },

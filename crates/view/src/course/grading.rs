@@ -2,7 +2,7 @@
 
 use locksim_analysis::{Run, explain};
 use locksim_model::limits::{Disruption, Limits, ToleranceSearch};
-use locksim_model::search::{Search, SearchAnswer};
+use locksim_model::search::{Bounds, Search, SearchAnswer, SearchResult};
 use locksim_model::{Duration, FaultList, Outcome, Property, ServiceKind, Setup};
 use locksim_params::{Query, Resolved};
 
@@ -81,17 +81,17 @@ impl Grading {
 
         let goal = exercise.goal;
         let run = *answer.run();
-        let search = |base: Resolved, bounds| Grading::Searching {
+        let search = |bounds| Grading::Searching {
             goal,
-            search: Search::from_space(base.search_space(bounds)).into(),
+            search: Search::from_space(searched_run(goal, &run).search_space(bounds)).into(),
             answer: run.into(),
         };
         match goal {
-            Goal::Break(bounds) if answer.view.impossible => search(without_faults(&run), bounds),
+            Goal::Break(bounds) if answer.view.impossible => search(bounds),
             Goal::Break(bounds) => {
                 Grading::Attacking(Attack { run, property: bounds.property }.into())
             }
-            Goal::Defend(bounds) => search(run, bounds),
+            Goal::Defend(bounds) => search(bounds),
             Goal::ShortestLease => Grading::Done(grade_lease(&run).into()),
         }
     }
@@ -111,7 +111,9 @@ impl Grading {
                 if search.advance(steps) {
                     return true;
                 }
-                *self = Grading::Done(grade_search(*goal, answer, search).into());
+                *self = Grading::Done(
+                    grade_search(*goal, answer, search.bounds(), &search.result()).into(),
+                );
                 false
             }
         }
@@ -139,6 +141,15 @@ impl Grading {
         while self.advance(100_000) {}
         self.grade().unwrap_or_default()
     }
+
+    /// Like [`Grading::finish`], but lets `run_search` provide the result of a search, which it gets
+    /// with the run that is searched. Many answers need the same search.
+    pub fn finish_with(self, run_search: impl FnOnce(&Setup, Search) -> SearchResult) -> Grade {
+        let Grading::Searching { goal, answer, search } = self else { return self.finish() };
+        let bounds = search.bounds();
+        let result = run_search(searched_run(goal, &answer).setup(), *search);
+        grade_search(goal, &answer, bounds, &result)
+    }
 }
 
 fn grade_attack(property: Property, run: &Run, verdict: &Verdict) -> Grade {
@@ -152,8 +163,13 @@ fn grade_attack(property: Property, run: &Run, verdict: &Verdict) -> Grade {
     Grade::new(is_solved, title, format!("{} {}", verdict.title, verdict.reason()))
 }
 
-fn without_faults(run: &Resolved) -> Resolved {
-    run.to_custom().edit(|params| params.faults = FaultList::default())
+/// Returns the run to which the search adds faults. A claim that an attack is impossible is about
+/// the lock, and not about the student's faults.
+fn searched_run(goal: Goal, answer: &Resolved) -> Resolved {
+    match goal {
+        Goal::Break(_) => answer.to_custom().edit(|params| params.faults = FaultList::default()),
+        Goal::Defend(_) | Goal::ShortestLease => *answer,
+    }
 }
 
 /// Returns whether the faults in `run` would violate `property` on a single Redis server.
@@ -162,20 +178,18 @@ fn violates_with_redis(run: &Resolved, property: Property) -> bool {
         .occurred_in(&Outcome::of(run.edit(|params| params.service = ServiceKind::Redis).setup()))
 }
 
-fn grade_search(goal: Goal, answer: &Resolved, search: &Search) -> Grade {
-    let result = search.result();
+fn grade_search(goal: Goal, answer: &Resolved, bounds: Bounds, result: &SearchResult) -> Grade {
     let claims_impossible = matches!(goal, Goal::Break(_));
-    let base = if claims_impossible { without_faults(answer) } else { *answer };
-    let summary = SearchSummary::new(&base, search.bounds(), &result);
+    let summary = SearchSummary::new(&searched_run(goal, answer), bounds, result);
 
     if result.answer() == SearchAnswer::No {
-        if claims_impossible && !violates_with_redis(answer, search.bounds().property) {
+        if claims_impossible && !violates_with_redis(answer, bounds.property) {
             let reason = "A guess does not count. Set up faults that would break a Redis lock, then make the claim again.";
             return Grade::new(false, "Show your best attempt.", reason.into());
         }
         let title = if claims_impossible { "It cannot be done." } else { "Your defense holds." };
         let tried = format_run_count(result.runs);
-        let property = property_clause(search.bounds().property);
+        let property = property_clause(bounds.property);
         let reason = format!("The search tried {tried} and found none in which {property}.");
         return Grade { bounds: Some(summary.bounds), ..Grade::new(true, title, reason) };
     }
@@ -187,7 +201,8 @@ fn grade_search(goal: Goal, answer: &Resolved, search: &Search) -> Grade {
         }
         Some(attack) => {
             let run = Run::of(&attack);
-            let verdict = verdict(&run, &explain(&run));
+            // The notes may name the remedy, which is the solution.
+            let verdict = Verdict { notes: Vec::new(), ..verdict(&run, &explain(&run)) };
             let reason = format!("{} {}", verdict.title, verdict.reason());
             Grade {
                 counterexample: Some(attack),

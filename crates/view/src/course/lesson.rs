@@ -32,7 +32,7 @@ impl LessonQuery {
     /// Returns the keys of the lesson's page.
     pub fn keys() -> PageKeys {
         let accepts = |pair: &str| LessonQuery::parse(pair).1.is_empty();
-        PageKeys::new(&[STEP_KEY, schema::THEME.name, schema::PRESENT.name], &[], accepts)
+        PageKeys::new(vec![STEP_KEY, schema::THEME.name, schema::PRESENT.name], accepts)
     }
 
     /// Parses a query string, with or without the leading question mark. Also returns a message for

@@ -7,14 +7,12 @@ mod chapter;
 mod chapters;
 mod exercises;
 mod grading;
-mod homework;
 mod lesson;
 
 pub use chapter::{Chapter, Control, Example, LessonActivity, LessonStep, Protection};
 pub use chapters::{CHAPTERS, NUMBERED_CHAPTERS, TAKEAWAYS};
 pub use exercises::EXERCISES;
 pub use grading::{Attack, Grade, Grading};
-pub use homework::{Submission, parse_submissions};
 pub use lesson::{LessonPosition, LessonQuery, grade_prediction};
 use locksim_model::ClientId;
 use locksim_model::search::Bounds;

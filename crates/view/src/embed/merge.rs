@@ -3,7 +3,6 @@
 use std::borrow::Cow;
 
 use locksim_params::Query;
-use locksim_params::alias::Scope;
 
 /// Returns the query that a figure should show after the page's author changes its parameters from
 /// `before` to `after`.
@@ -27,11 +26,8 @@ pub fn merge_queries(before: &str, after: &str, shown: &Query) -> String {
         .finish()
 }
 
-/// Returns the name and value of each parameter in a query string. Aliases are replaced with the
-/// canonical names.
-fn pairs(query: &str) -> impl Iterator<Item = (String, Cow<'_, str>)> {
+fn pairs(query: &str) -> form_urlencoded::Parse<'_> {
     form_urlencoded::parse(query.as_bytes())
-        .map(|(key, value)| (Scope::Key.canonical(&key).to_owned(), value))
 }
 
 fn value<'a>(query: &'a str, key: &str) -> Option<Cow<'a, str>> {
@@ -57,7 +53,10 @@ mod tests {
 
     #[test]
     fn author_change_overrides_user_change_even_through_alias() {
-        assert_eq!(merge("down=hang", "down=forget", "outage-mode=refuse"), "outage-mode=forget");
+        assert_eq!(
+            merge("outage-mode=hang", "outage-mode=forget", "outage-mode=refuse"),
+            "outage-mode=forget"
+        );
     }
 
     #[test]

@@ -133,11 +133,10 @@ impl EmbedOptions {
     pub fn query(&self, run: &Query) -> ResolvedQuery {
         let quiz = self.question.map(|subject| Quiz { subject, at: None });
         let view = ViewOptions {
-            embed: false,
             theme: self.theme,
             controls: self.editable.controls(),
             quiz,
-            analysis: None,
+            search: None,
             explanation: self.has_explanation,
             state: self.has_state_view,
             ..run.view

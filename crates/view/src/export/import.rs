@@ -24,7 +24,7 @@ pub fn import_json(text: &str) -> Result<ResolvedQuery, String> {
     };
 
     let (query, notices) = Query::parse(query);
-    match notices.iter().find(|notice| notice.is_error()) {
+    match notices.first() {
         None => Ok(query),
         Some(notice) => Err(format!(
             "The query in this file is invalid. {} {EXPECTED_FORMAT}",

@@ -291,13 +291,14 @@ pub fn summarize_bounds(space: &SearchSpace) -> String {
 mod tests {
     use locksim_model::search::Search;
     use locksim_model::{Outcome, OutcomeClass, ServiceKind};
-    use locksim_params::{AnalysisOptions, Params, Query, faults};
+    use locksim_params::search::parse_bounds;
+    use locksim_params::{Params, Query, faults};
 
     use super::*;
 
     fn summarize(query: &str, bounds: &str) -> SearchSummary {
         let run = *Query::parse(query).0.run();
-        let bounds = Bounds::parse(bounds).expect("bounds should parse");
+        let bounds = parse_bounds(bounds).expect("bounds should parse");
         SearchSummary::new(&run, bounds, &Search::from_space(run.search_space(bounds)).finish())
     }
 

@@ -337,6 +337,10 @@ fn describe_implied_settings(run: &Resolved) -> String {
     if params.pause_meaning() == Some(PauseMeaning::Work) && work != params.pause {
         description += &format!(" A leader works for at least {}.", format_exact(work));
     }
+    // A library's default wait can be the reason that a job runs twice.
+    if params.max_wait.is_none() && params.tries.is_none() && run.setup().jobs_wait() {
+        description += " A job waits if the lock is held.";
+    }
     if custom.lag != params.lag && (LAG.is_relevant)(params) {
         description += &format!(
             " The replica lags by {}, the least with which it misses A’s lock.",

@@ -25,7 +25,7 @@ fn page_url(query: &Query) -> String {
 #[test]
 fn page_url_opens_full_page_and_keeps_playback_position() {
     assert_eq!(page_url(&parse_query("")), "https://your.host/locks/");
-    let shown = parse_query("lease=4&t=1.5&embed=on&theme=dark");
+    let shown = parse_query("lease=4&t=1.5&state=on&theme=dark");
     assert_eq!(page_url(&shown), "https://your.host/locks/?lease=4&t=1.5&theme=dark");
 }
 
@@ -147,11 +147,6 @@ proptest! {
         prop_assert!(svg.starts_with("<svg ") && svg.ends_with("</svg>\n"));
         prop_assert!(export::log(&query.resolve(), &href).starts_with(&href));
     }
-}
-
-#[test]
-fn imports_run_with_legacy_map_option() {
-    assert_eq!(import_json(&exported_with("pause=3&ask=map")), Ok(parse_query("pause=3")));
 }
 
 #[test]

@@ -163,7 +163,7 @@ fn ImportRun(status: TransferStatus) -> impl IntoView {
             Ok(saved) => {
                 let ViewOptions { theme, .. } = url.query_untracked().view;
                 let at = saved.view.time;
-                let view = ViewOptions { embed: false, theme, ..saved.view };
+                let view = ViewOptions { theme, ..saved.view };
                 navigator.navigate(Change::Step, Query { view, ..*saved });
                 if !at.is_zero() {
                     playback.seek((Time::ZERO + at).into());

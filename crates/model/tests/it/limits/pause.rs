@@ -3,12 +3,12 @@
 use locksim_model::engine::World;
 use locksim_model::event::{AbortReason, SkipReason};
 use locksim_model::limits::{LimitValue, Limits, pause_tolerance};
-use locksim_model::search::Bounds;
 use locksim_model::{
     Duration, Event, EventKind, Fault, FaultList, ReleaseTiming, Service, ServiceKind, Setup,
     Start, Trace,
 };
-use locksim_params::{AnalysisOptions, Params, StartTimes};
+use locksim_params::search::parse_bounds;
+use locksim_params::{Params, StartTimes};
 use locksim_test_support::{
     A, B, at_millis, millis, no_lock_is_lost, resolve_query, run, seconds, start_search, sweep,
 };
@@ -152,7 +152,7 @@ fn search_finds_no_lost_update_within_pause_tolerance() {
     let random =
         search_bases().filter(|it| it.setup().faults.is_empty()).take(sweep::input_count(150));
     for lock in regressions.map(resolve_query).into_iter().chain(random) {
-        let bounds = Bounds::parse("lost-update:1:pause").expect("bounds should be valid");
+        let bounds = parse_bounds("lost-update:1:pause").expect("bounds should be valid");
         if let Some(found) = start_search(&lock, bounds).finish().counterexample {
             let duration = found.faults.iter().next().map(|fault| fault.duration());
             // A release that overtakes its write loses data, although no holder loses the lock.

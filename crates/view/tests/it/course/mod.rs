@@ -1,7 +1,6 @@
 //! Tests of the lesson and the exercises.
 
 mod client_view;
-mod homework;
 mod lesson;
 
 use locksim_model::event::LockEndReason;
@@ -161,4 +160,19 @@ fn attack_is_graded_from_its_own_scene_only() {
         attacks += 1;
     }
     assert_eq!(attacks, 10);
+}
+
+#[test]
+fn failed_defense_does_not_name_its_remedy() {
+    let grade = grade("exercise=6");
+    assert!(!grade.is_solved && grade.reason.contains("lost"), "{grade:?}");
+    assert!(!grade.reason.contains("reads carr"), "{}", grade.reason);
+}
+
+#[test]
+fn last_hint_for_breaking_the_fence_gives_a_solution() {
+    let exercise = Exercise::by_number(5).expect("the exercise exists");
+    assert!(exercise.hints[1].contains("0.2\u{a0}s longer than the lease"));
+    let start = exercise.start_query.strip_suffix(":8").expect("the pause lasts 8 s");
+    assert!(grade(&format!("exercise=5&{start}:5.2")).is_solved);
 }

@@ -12,6 +12,7 @@ use locksim_view::diagram::{
     Scene, ServerLanes, Shape, Story,
 };
 use locksim_view::text::{Verdict, VerdictStep, labels, step_log};
+use rayon::prelude::*;
 
 use crate::support::layout::{bounds, find_layout_defect, is_in_symbol};
 use crate::support::menus::menu_runs;
@@ -298,25 +299,11 @@ const RUNS: usize = 10_000;
 #[ignore = "slow: run by `cargo xtask test --only slow`"]
 fn random_runs_play_without_layout_defects() {
     let inputs: Vec<_> = sample(mixed_setups()).take(sweep::input_count(RUNS)).collect();
-    let threads = 2;
-    let check_runs = |thread: usize| {
-        let mut defects = Vec::new();
-        for &params in inputs.iter().skip(thread).step_by(threads) {
-            let run = Run::of(&params.resolve());
-            if let Err(defect) = check_run(&run) {
-                defects.push(format!("{defect}\n  ?{}", query_string(&params)));
-            }
-        }
-        defects
+    let defect = |params: &Params| {
+        let defect = check_run(&Run::of(&params.resolve())).err()?;
+        Some(format!("{defect}\n  ?{}", query_string(params)))
     };
-    let defects: Vec<String> = std::thread::scope(|scope| {
-        let threads: Vec<_> =
-            (0..threads).map(|thread| scope.spawn(move || check_runs(thread))).collect();
-        threads
-            .into_iter()
-            .flat_map(|thread| thread.join().expect("the thread should not panic"))
-            .collect()
-    });
+    let defects: Vec<String> = inputs.par_iter().filter_map(defect).collect();
     let examples = defects.iter().take(40).cloned().collect::<Vec<String>>().join("\n");
     assert!(defects.is_empty(), "{} runs:\n{examples}", defects.len());
 }

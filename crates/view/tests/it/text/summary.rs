@@ -91,6 +91,12 @@ fn removing_any_cause_changes_summary() {
         for finding in diagnose(&run.resolved, &run.trace).violations {
             for cause in finding.causes.into_iter().chain(finding.conditions) {
                 let is_named = match cause {
+                    // A job that waits by default has no other value to go back to.
+                    Cause::Setting(key)
+                        if *key == schema::MAX_WAIT && params.max_wait.is_none() =>
+                    {
+                        summary(params).contains("A job waits")
+                    }
                     Cause::Setting(key)
                         if (key.is_relevant)(&params) && params.get(key) == custom.get(key) =>
                     {

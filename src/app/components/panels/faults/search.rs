@@ -8,7 +8,7 @@ use job::{Requester, SearchJob, SearchReport, SearchState};
 use leptos::prelude::*;
 use locksim_model::search::{Bounds, FaultKinds};
 use locksim_model::{FaultKind, Property};
-use locksim_params::{AnalysisKind, AnalysisRequest, Keyword};
+use locksim_params::{Keyword, SearchRequest};
 use locksim_view::text::search::{
     answer_label, describe_bounds, format_run_count, summarize_bounds,
 };
@@ -30,12 +30,9 @@ pub fn Search() -> impl IntoView {
     let job = SearchJob::new(bounds.read_only());
 
     // Start searching immediately if the URL requests it.
-    let request =
-        move || url.query().view.analysis.filter(|request| request.kind == AnalysisKind::Search);
+    let request = move || url.query().view.search;
     if let Some(request) = untrack(request) {
-        if !request.options_text().is_empty()
-            && let Ok(requested) = request.parse_options()
-        {
+        if let Ok(Some(requested)) = request.bounds() {
             bounds.set(requested);
         }
         job.start(Requester::Url);
@@ -45,7 +42,7 @@ pub fn Search() -> impl IntoView {
         if bounds.get() != defaults.get() {
             return None;
         }
-        request()?.parse_options::<Bounds>().err()
+        request()?.bounds().err()
     };
 
     let is_running = move || job.is_running();
@@ -53,9 +50,7 @@ pub fn Search() -> impl IntoView {
         if untrack(is_running) {
             return job.stop();
         }
-        url.update_view(|view| {
-            view.analysis = AnalysisRequest::from_options(&bounds.get_untracked())
-        });
+        url.update_view(|view| view.search = SearchRequest::with_bounds(bounds.get_untracked()));
         job.start(Requester::User);
     };
     let result = move || match job.state()? {

@@ -1,0 +1,24 @@
+//! Turns the bytes of a user's file into text.
+
+use std::io::{self, Read};
+
+use chardetng::{EncodingDetector, Iso2022JpDetection, Utf8Detection};
+
+/// Decodes `bytes` as a browser decodes a local file. Each line of the result ends with `\n`.
+pub fn decode(bytes: &[u8]) -> String {
+    let mut detector = EncodingDetector::new(Iso2022JpDetection::Deny);
+    detector.feed(bytes, true);
+    let (text, ..) = detector.guess(None, Utf8Detection::Allow).decode(bytes);
+    if text.contains('\r') { text.replace("\r\n", "\n").replace('\r', "\n") } else { text.into() }
+}
+
+/// Reads and decodes a text, or returns `None` if it has more than `max_len` bytes.
+pub fn read_text(reader: impl Read, max_len: usize) -> io::Result<Option<String>> {
+    // One more byte shows that the text is too long, without reading an endless stream.
+    let mut bytes = Vec::with_capacity(1 << 14);
+    reader.take(max_len as u64 + 1).read_to_end(&mut bytes)?;
+    if bytes.len() > max_len {
+        return Ok(None);
+    }
+    Ok(Some(decode(&bytes)))
+}
