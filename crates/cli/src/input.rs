@@ -15,10 +15,16 @@ pub fn decode(bytes: &[u8]) -> String {
 /// Reads and decodes a text, or returns `None` if it has more than `max_len` bytes.
 pub fn read_text(reader: impl Read, max_len: usize) -> io::Result<Option<String>> {
     // One more byte shows that the text is too long, without reading an endless stream.
-    let mut bytes = Vec::with_capacity(1 << 14);
-    reader.take(max_len as u64 + 1).read_to_end(&mut bytes)?;
+    let bytes = read_start(reader, max_len + 1)?;
     if bytes.len() > max_len {
         return Ok(None);
     }
     Ok(Some(decode(&bytes)))
+}
+
+/// Reads up to `max_len` bytes.
+pub fn read_start(reader: impl Read, max_len: usize) -> io::Result<Vec<u8>> {
+    let mut bytes = Vec::with_capacity(1 << 14);
+    reader.take(max_len as u64).read_to_end(&mut bytes)?;
+    Ok(bytes)
 }

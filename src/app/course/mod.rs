@@ -22,6 +22,10 @@ use crate::app::controllers::navigator::Navigator;
 use crate::app::state::panels::Panel;
 use crate::app::state::url::{Change, UrlState};
 
+const FOREIGN_SOLUTION: &str = "This solution came with the link, so it does not count. Press “Start over” to solve it yourself.";
+
+const NO_STORAGE: &str = "Your browser does not let this page save your solutions. Copy them from Submit before you leave.";
+
 /// The exercise selected by the URL, or the first unsolved exercise by default.
 #[component]
 pub fn Course() -> impl IntoView {
@@ -30,6 +34,7 @@ pub fn Course() -> impl IntoView {
     let quiz = use_quiz();
     let panels = use_panels();
     let solutions = Solutions::load();
+    let is_page = url.place() == Placement::Page;
 
     // If the URL omits them, fill in the exercise number, and the student's answer or else the
     // exercise's settings.
@@ -43,7 +48,8 @@ pub fn Course() -> impl IntoView {
             let is_unsolved = |&number: &u8| !solutions.is_solved(number);
             number = untrack(|| exercise_numbers().find(is_unsolved)).unwrap_or(1);
         }
-        let has_answer = query.params != Params::default() || query.view.impossible;
+        // A figure always starts from the run that its author has chosen.
+        let has_answer = !is_page || query.params != Params::default() || query.view.impossible;
         let saved = if has_answer { None } else { untrack(|| solutions.answers(number).next()) };
         let completed = answer_query(url, number, saved.unwrap_or(query));
         if completed != query {
@@ -84,7 +90,6 @@ pub fn Course() -> impl IntoView {
         let exercise = Exercise::by_number(number).ok()?;
         Some(view! { <Task number exercise grader solutions is_own /> })
     };
-    let is_page = url.place() == Placement::Page;
     view! {
         <div class="exercise" data-shown=move || url.query().print() data-exercise=event>
             {is_page.then(|| view! { <Overview solutions /> })}
@@ -112,10 +117,16 @@ fn is_new(url: UrlState, solutions: Solutions, answer: &Query) -> bool {
 /// opens may be someone else's, unless the student has given it before.
 fn track_authorship(url: UrlState, solutions: Solutions) -> Memo<bool> {
     let opened = *url.query_untracked();
-    let is_known = !untrack(|| is_new(url, solutions, &opened));
-    Memo::new(move |was_own: Option<&bool>| {
-        is_known || was_own == Some(&true) || !is_same_answer(&url.query(), &opened)
-    })
+    let has_left = move || !is_same_answer(&url.query(), &opened);
+    // The student may arrive at the same answer by editing, but not by going back to it.
+    let is_editing = RwSignal::new(false);
+    browser::listen(&window(), "popstate", move |_| is_editing.set(false));
+    Effect::new(move || {
+        if has_left() {
+            is_editing.set(true);
+        }
+    });
+    Memo::new(move |_| has_left() || is_editing.get() || !is_new(url, solutions, &opened))
 }
 
 /// Returns the query for answering an exercise with the settings in `query`. The user's theme is
@@ -198,33 +209,23 @@ fn Task(
         request_animation_frame(|| browser::scroll_into_view(".hints li:last-child"));
     };
     let can_skip = move || has_next && has_hint_in_dock.get();
-    let warning = move || {
-        // A figure has no list to submit.
-        if url.place() != Placement::Page {
-            None
-        } else if grader.is_solved() && !is_own.get() {
-            Some(
-                "This solution came with the link, so it does not count for Submit. Press “Start over” to solve the exercise yourself.",
-            )
-        } else if !solutions.is_persistent() {
-            Some(
-                "Your browser does not let this page save your solutions. Copy them from Submit before you reload or leave it.",
-            )
-        } else {
-            None
-        }
-    };
+    // A figure has no list to submit.
+    let is_page = url.place() == Placement::Page;
+    let takeaway =
+        Signal::derive(
+            move || if is_page && !is_own.get() { FOREIGN_SOLUTION } else { exercise.takeaway },
+        );
     view! {
         {(url.place() != Placement::Page).then(|| view! { <h2 id="title">{format!("{number}. {}", exercise.title)}</h2> })}
+        <Show when=move || is_page && !solutions.is_persistent()><p class="notice saving" role="status">{NO_STORAGE}</p></Show>
         <p class="task">{exercise.task}</p>
         <Stage controls=controls.into_any() figure=Timeline().into_any()>
-            <ResultStrip grader takeaway=exercise.takeaway>
+            <ResultStrip grader takeaway>
                 <button class="btn next-btn" class:primary=move || grader.is_solved() hidden=move || !has_next && !has_hint_in_dock.get() on:click=on_click>
                     {move || if has_hint_in_dock.get() { hints.label() } else { "Next exercise" }}
                 </button>
             </ResultStrip>
         </Stage>
-        {move || warning().map(|text| view! { <p class="notice saving" role="status">{text}</p> })}
         <p class="grade-reason">{move || Some(grader.grade.get()?.reason)}</p>
         {move || grader.grade.get()?.bounds.map(|bounds| view! { <p class="small"><b>"Search bounds: "</b>{bounds}</p> })}
         <ol class="hints" aria-live="polite">{move || hints.shown().map(|hint| view! { <li>{hint}</li> }).collect_view()}</ol>

@@ -111,13 +111,13 @@ impl Grader {
 pub fn ResultStrip(
     grader: Grader,
     /// The text below the headline of a correct answer.
-    takeaway: &'static str,
+    takeaway: Signal<&'static str>,
     children: Children,
 ) -> impl IntoView {
     let timeline = use_timeline();
     let at_rest = Signal::derive(move || match grader.grade.get() {
         Some(grade) if grade.is_solved => {
-            CaptionText { headline: grade.title, note: takeaway.into() }
+            CaptionText { headline: grade.title, note: takeaway.get().into() }
         }
         Some(grade) => CaptionText::headline(grade.title),
         None if grader.needs_search.get() => {

@@ -8,6 +8,7 @@ const slowExpect = expect.configure({ timeout: 200_000 });
 
 const summary = (page: Page) => page.locator(".submission summary");
 const warning = (page: Page) => page.locator(".notice.saving");
+const foreign = (page: Page) => page.locator(".strip .explanation", { hasText: "does not count" }).first();
 const duration = (page: Page) => page.getByRole("textbox", { name: "Duration in seconds", exact: true });
 
 async function solveWithPause(page: Page, seconds: string) {
@@ -24,7 +25,7 @@ test("an answer counts if the page is reloaded during its search", async ({ page
   await page.reload();
   await slowExpect(caption(page)).toContainText("Solved.");
   await expect(summary(page)).toHaveText("Submit: 1 of 13 solved");
-  await expect(warning(page)).toHaveCount(0);
+  await expect(foreign(page)).toHaveCount(0);
 });
 
 test("an answer counts if the student moves on during its search", async ({ page }) => {
@@ -39,14 +40,19 @@ test("an answer counts if the student moves on during its search", async ({ page
 
 test("a solution that came with the link says that it does not count, until it is solved again", async ({ page }) => {
   await page.goto("exercises.html?exercise=1&scenario=custom&faults=pause:A:work~0.25:8");
-  await expect(warning(page)).toContainText("does not count");
+  await expect(foreign(page)).toBeInViewport();
+  await expect(summary(page)).toHaveText("Submit: 0 of 13 solved");
+  await page.getByRole("button", { name: "Start over" }).click();
+  await expect(caption(page)).toContainText("Not yet.");
+  await page.goBack();
+  await expect(foreign(page)).toBeVisible();
   await expect(summary(page)).toHaveText("Submit: 0 of 13 solved");
   await page.getByRole("button", { name: "Start over" }).click();
   await solveWithPause(page, "8");
   await expect(summary(page)).toHaveText("Submit: 1 of 13 solved");
   await page.reload();
   await expect(caption(page)).toContainText("Solved.");
-  await expect(warning(page)).toHaveCount(0);
+  await expect(foreign(page)).toHaveCount(0);
 });
 
 test("two tabs list each other's solutions", async ({ page, context }) => {

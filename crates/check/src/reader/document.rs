@@ -96,20 +96,29 @@ pub fn read(text: &str) -> Result<Document, ReadError> {
     let mut document =
         Document { others: other_locks(text, &locks), locks, stray_comments: Vec::new() };
     document.attach_comments(text);
-    if document != Document::default() && is_diff(text) {
+    if document != Document::default() && is_diff(text, &document.locks) {
         return Err(ReadError::Diff);
     }
     Ok(document)
 }
 
-/// Returns whether `text` has the header of a hunk, or a removed line and then an added one.
-fn is_diff(text: &str) -> bool {
+/// Returns whether `text`, in which `locks` were found, is a diff.
+fn is_diff(text: &str, locks: &[FoundLock]) -> bool {
     let mut pairs = text.lines().zip(text.lines().skip(1));
     let starts_change = |(line, next): (&str, &str)| {
         line.starts_with("@@ -") || (line.starts_with('-') && next.starts_with('+'))
     };
-    // A source file may have a diff in a string, but a diff indents its imports.
-    pairs.any(starts_change) && file_dialect(text).is_none()
+    if !pairs.any(starts_change) {
+        return false;
+    }
+
+    // A source file may have a diff in a string, which then changes none of its locks.
+    let changes_lock = (1..).zip(text.lines()).any(|(number, line)| {
+        line.starts_with(['-', '+']) && locks.iter().any(|lock| lock.lines.contains(&number))
+    });
+    let has_header =
+        ["diff ", "--- ", "From ", "commit "].iter().any(|start| text.starts_with(start));
+    changes_lock || has_header || file_dialect(text).is_none()
 }
 
 /// Returns whether `part`, a piece of a text that is too long to read, has a lock. The piece may

@@ -20,9 +20,8 @@ pub struct LexerRules {
 
 /// The kind of a token.
 #[derive(Logos, Clone, Copy, PartialEq, Eq, Debug)]
-#[logos(extras = LexerRules, skip r"\s+")]
-// A Markdown fence around the code would otherwise start a string.
-#[logos(skip r"```+[A-Za-z0-9+#_-]*")]
+// A Markdown fence around the code is skipped, because it would otherwise start a string.
+#[logos(extras = LexerRules, skip r"\s+|```+[A-Za-z0-9+#_-]*")]
 pub enum Kind {
     #[regex(r"[A-Za-z_$][A-Za-z0-9_$]*")]
     Word,

@@ -11,7 +11,7 @@ use locksim_check::text::ConstantUsage;
 use rayon::prelude::*;
 
 use super::walk::file_paths;
-use crate::input::read_text;
+use crate::input::{decode, read_start};
 
 /// The files that name the constants which fixes would change, or the modules of those constants.
 pub struct ConstantIndex {
@@ -37,8 +37,9 @@ impl ConstantIndex {
 
         let paths = if owners.is_empty() { BTreeSet::new() } else { searched(&owners, arguments) };
         let uses = paths.par_iter().flat_map_iter(|path| {
-            let text = File::open(path).and_then(|file| read_text(file, MAX_TEXT_LEN));
-            let text = text.ok().flatten().unwrap_or_default();
+            // The imports of a long file are at its start.
+            let start = File::open(path).and_then(|file| read_start(file, MAX_TEXT_LEN));
+            let text = decode(&start.unwrap_or_default());
             let found: BTreeSet<&String> =
                 names(&text).filter_map(|name| wanted.get(name)).collect();
             found.into_iter().map(move |name| (name, path))

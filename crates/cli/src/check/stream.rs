@@ -19,19 +19,21 @@ const STEP_LEN: u64 = 1 << 18;
 const OVERLAP_LEN: usize = 1 << 14;
 
 /// Returns whether `is_match` holds for any of the overlapping windows that cover the file at `path`.
-/// A binary file has no match.
+/// Of a file that seems to be binary, only the start is searched.
 pub fn any_window(path: &Path, is_match: impl Fn(&str) -> bool) -> io::Result<bool> {
     let mut file = File::open(path)?;
     let mut window = Vec::new();
     file.by_ref().take(HEAD_LEN).read_to_end(&mut window)?;
     if window.contains(&0) && Encoding::for_bom(&window).is_none() {
-        return Ok(false);
+        // It may be UTF-16 without a mark, whose comment must not be dropped in silence.
+        window.retain(|byte| *byte != 0 && byte.is_ascii());
+        return Ok(is_match(&decode(&window)));
     }
 
     let head_len = window.len();
     loop {
         let count = file.by_ref().take(STEP_LEN).read_to_end(&mut window)?;
-        if is_match(&decode(&window)) {
+        if is_match(&decode(&window).replace('\0', "")) {
             return Ok(true);
         }
         if (count as u64) < STEP_LEN {

@@ -15,7 +15,7 @@ const PAGE: &str = "exercises.html?";
 const DELIMITERS: [char; 2] = [',', ';'];
 
 /// The signs at the end of a link that belong to the text around it.
-const PUNCTUATION: &str = ".,;:!?()[]{}'*_…。，）";
+const PUNCTUATION: &str = ".,;:!?()[]{}'*_…";
 
 /// The number of bytes after its key within which a link ends.
 const MAX_TAIL_LEN: usize = 4096;
@@ -58,6 +58,14 @@ pub fn queries(mut text: &str) -> impl Iterator<Item = String> {
     })
 }
 
+/// Returns `text` and `next` joined by a comma, if that continues the last link of `text`.
+pub fn continued(text: &str, next: &str) -> Option<String> {
+    let (position, last) = queries(text).enumerate().last()?;
+    let joined = [text, next].join(",");
+    let longer = parse(&queries(&joined).nth(position)?).ok()?;
+    if parse(&last) == Ok(longer) { None } else { Some(joined) }
+}
+
 /// Parses the query string of a solution.
 ///
 /// # Errors
@@ -82,7 +90,7 @@ fn find_key(text: &str) -> Option<usize> {
 }
 
 fn ends_word(letter: char) -> bool {
-    letter.is_whitespace() || "\"<>`|“”‘’«»\u{200b}".contains(letter)
+    letter.is_whitespace() || "\"<>`|“”‘’«»。，（）–—\u{200b}".contains(letter)
 }
 
 /// Returns where the link that has its key at `key` starts.

@@ -1,6 +1,7 @@
 //! The `locksim grade` command, which prints one row per student.
 
 mod gradebook;
+mod header;
 mod homework;
 mod links;
 mod marks;

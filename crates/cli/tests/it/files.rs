@@ -47,10 +47,13 @@ fn unreadable_encoding_is_named_if_it_hides_a_lock() {
     let unmarked = utf16(FAILING, u16::to_le_bytes);
     let utf32: Vec<u8> =
         format!("\u{feff}{FAILING}").chars().flat_map(|it| u32::from(it).to_le_bytes()).collect();
-    for content in [unmarked, utf32] {
-        let output = check_beside_passing("b.py", &content, ".");
-        assert_eq!(output.status.code(), Some(2));
-        assert!(text(&output.stderr).contains("save it as UTF-8"), "{output:?}");
+    let appended = [PASSING.as_bytes(), &unmarked].concat();
+    for content in [unmarked, utf32, appended] {
+        for name in ["b.py", "test_b.py", "script"] {
+            let output = check_beside_passing(name, &content, ".");
+            assert_eq!(output.status.code(), Some(2), "{name}");
+            assert!(text(&output.stderr).contains("save it as UTF-8"), "{output:?}");
+        }
     }
     let binary = check_beside_passing("video.ts", b"\x47\0\0\x10\xff", ".");
     assert_eq!((binary.status.code(), text(&binary.stderr)), (Some(0), ""));
@@ -69,7 +72,7 @@ fn markdown_fence_changes_nothing() {
 
 #[test]
 fn tab_in_yaml_is_named() {
-    let yaml = b"dcs:\n  # locksim: pause=60s\n  loop_wait: 10\n\tttl: 30\n";
+    let yaml = b"bootstrap:\n  dcs:\n    # locksim: pause=60s\n\tttl: 30\n    loop_wait: 10\n";
     let output = check_beside_passing("b.yml", yaml, "b.yml");
     assert_eq!(output.status.code(), Some(2));
     assert!(text(&output.stdout).contains("YAML does not allow a tab"), "{output:?}");
@@ -79,7 +82,8 @@ fn tab_in_yaml_is_named() {
 fn diff_is_refused_but_code_that_contains_one_is_not() {
     let change = "-with r.lock('b', timeout=300):\n+with r.lock('b', timeout=30):\n";
     let whole = format!("--- a/b.py\n+++ b/b.py\n@@ -1,2 +1,2 @@\n import redis\n{change}");
-    for diff in [&whole, change] {
+    let by_hand = format!("import redis\n{change}");
+    for diff in [&whole, &by_hand, change] {
         let output = check_beside_passing("b.diff", diff.as_bytes(), "b.diff");
         assert_eq!((output.status.code(), text(&output.stdout)), (Some(2), ""));
         assert!(text(&output.stderr).contains("The text is a diff"), "{output:?}");
@@ -113,11 +117,8 @@ fn each_of_many_modules_gets_its_own_default() {
 #[test]
 fn only_the_constant_that_another_file_imports_gets_no_diff() {
     let job = "import redis\nTIMEOUT = 30\n# locksim: work=45s\nr.lock('a', timeout=TIMEOUT)\n";
-    let files = [
-        ("jobs/one.py", job),
-        ("jobs/two.py", job),
-        ("web/app.py", "from jobs.two import TIMEOUT"),
-    ];
+    let long = format!("from jobs.two import TIMEOUT\n{}", "pass\n".repeat(250_000));
+    let files = [("jobs/one.py", job), ("jobs/two.py", job), ("web/app.py", &long)];
     let folder = tempfile::tempdir().expect("a temporary folder");
     let output = scan(folder.path(), &files, &["."]);
     let (one, two) = text(&output.stdout).split_once("jobs/two.py").expect("both are reported");

@@ -93,6 +93,7 @@ fn line_has_a_name_and_then_links_amid_prose() {
         "Lee, Zoë,@8,@1,5",
         "Lee,\u{a0}Zoë  @1. Then @8.",
         "Lee, Zoë (@1) (@8)!",
+        "Lee, Zoë @1—thanks @8。谢谢",
         "Lee, Zoë <@1> [@8](@8)",
     ] {
         assert_full_score(line, "Lee, Zoë");
@@ -122,7 +123,9 @@ fn table_takes_the_name_from_its_column() {
         "Links\tName\n@1 @8\tAnn Lee",
         "User name,First name,Last name,Answer\nal7,Ann,Lee,\"First:\n@1\n\nand \"\"@8\"\"\"\n",
         "Student,Links\nAnn Lee,@1 @8",
-        "Email,Links\nAnn Lee,@1 @8",
+        "Exercise 1,Exercise 8,Name\n@1,@8,Ann Lee",
+        "Timestamp,Your name (required),Links\n2027-01-05,Ann Lee,@1 @8",
+        "Timestamp,Name,Links such as @2\n2027-01-05,Ann Lee,@1 @8",
     ] {
         assert_full_score(table, "Ann Lee");
     }
@@ -156,6 +159,33 @@ fn every_line_is_accounted_for() {
 }
 
 #[test]
+fn student_without_a_link_is_not_taken_for_a_header() {
+    for header in ["", "Name,Homework\n"] {
+        let output = grade(&format!("{header}Ann,no answer,sent by email\nBob,@1 @8"));
+        let scores = scores(&output);
+        assert!(scores[0].starts_with("Ann") && scores[1] == "Bob: 2", "{scores:?}");
+        assert_eq!(output.status.code(), Some(1));
+    }
+    assert_eq!(scores(&grade(&format!("Ann: {}\nBob @1", "sorry ".repeat(50)))).len(), 2);
+
+    let output = grade("Email,Links\nann@example.org,@1 @8");
+    assert_eq!(scores(&output), ["ann@example.org: 2"]);
+    assert!(text(&output.stderr).contains("line 1 is a header without the title Name"));
+}
+
+#[cfg(target_os = "linux")]
+#[test]
+fn terminal_shows_progress() {
+    let file = tempfile::NamedTempFile::new().expect("a temporary file");
+    fs::write(&file, with_links("Ann @1 @8")).expect("the file is writable");
+    let command = format!("'{}' grade '{}'", super::BINARY, file.path().display());
+    let mut terminal = std::process::Command::new("script");
+    terminal.args(["--quiet", "--command", &command, "/dev/null"]).env("TERM", "xterm");
+    let output = terminal.output().expect("util-linux has `script`");
+    assert!(text(&output.stdout).contains("Grading"), "{output:?}");
+}
+
+#[test]
 fn names_stay_inert() {
     let output = grade("::error::Ada @1\n::error::Ada @2\n##[error]Bob\u{1b}[2J\u{202e} @8\n");
     assert_eq!(scores(&output).len(), 2);
@@ -170,6 +200,7 @@ fn file_beyond_a_limit_is_refused_with_its_cause() {
         ("Ann\n".repeat(50_001), "more than 50000 rows"),
         (" ".repeat((32 << 20) + 1), "longer than 32 MB"),
         ("Name,Links\nAnn,\"@1\nBob,@8\n".into(), "Line 2 opens a quote"),
+        ("Name,Links\nAnn,\"@1\nBob,@8\nCy,\"@1".into(), "Line 2 opens a quote"),
         ("PK\u{3}\u{4}\0\0".into(), "Save it as CSV"),
     ] {
         let output = grade(&homework);
