@@ -1,4 +1,7 @@
 //! Builds and serves the site with Trunk.
+//!
+//! Plain `trunk serve` and `trunk build` work too, but omit the custom element and the single-file
+//! export, which need Node.js.
 
 use std::collections::BTreeMap;
 use std::ffi::OsString;

@@ -1,4 +1,6 @@
 //! Skips build steps whose inputs have not changed.
+//!
+//! To force a full build, delete `target/stamps` and `target/optimized`.
 
 use std::fs;
 use std::path::{Path, PathBuf};

@@ -1,5 +1,8 @@
 //! Joins the style sheets. Each file directly in `style` is a list of `@import` rules, which a
 //! browser would follow with one request each.
+//!
+//! The release build rewrites these sheets for the browsers in `xtask/oldest-browsers.txt`, so they
+//! may use CSS nesting. `cards.css` may not, because its component includes it as a string.
 
 use std::env;
 use std::path::Path;

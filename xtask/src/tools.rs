@@ -2,6 +2,13 @@
 //!
 //! A release archive is verified against a checksum in this file. The package managers verify
 //! their own downloads.
+//!
+//! Trunk comes from the `PATH` if it has the pinned version, or else from its release, from
+//! conda-forge if micromamba, mamba or conda is installed, or from source, which adds several
+//! minutes. wasm-bindgen is compiled unless the version in `Cargo.lock` is on the `PATH`.
+//!
+//! The checksums of Trunk are those that `taiki-e/install-action` lists. If one is wrong, the step
+//! says so and the next source is used.
 
 use std::env;
 use std::ffi::OsString;

@@ -2,6 +2,11 @@
 //! of leases, messages and writes.
 //!
 //! An `event` is always an index into [`Trace::events`](crate::Trace::events).
+//!
+//! Look up here why a client waited, what delayed a holder and which fault ended a lock, because
+//! timestamps would blame faults that merely happened at the same time. Timestamps serve only to
+//! measure an effect, to find a tenure and to explain why a client kept its lock. Where several
+//! faults contribute, rerun the simulation and prefer one that the rerun shows to matter.
 
 use std::ops::Index;
 

@@ -1,4 +1,11 @@
 //! The longest pause and the longest outage that a holder tolerates, at any start time.
+//!
+//! The search knows no service. `tenure` divides the holder's run at its steps, `bisection` splits
+//! a range of start times or durations wherever two runs differ in the holder's events or in the
+//! deadlines that they cross, and `scans` gives every periodic check its worst phase. A new timer
+//! or message therefore needs no change here, but a new check that rounds a deadline must be added
+//! to `Protocol::with_continuous_scans`, and a new random delay needs a safety margin in
+//! `limits/margin.rs`.
 
 mod behavior;
 mod bisection;

@@ -1,4 +1,7 @@
 //! A client's connection to the lock service: its timeouts, and what it retries.
+//!
+//! All four protocols read the same `ClientConnection`. Each service has an idealized one, which a
+//! client library replaces with its real defaults and with whatever keys a URL states.
 
 use super::backoff::{ExponentialBackoff, ReconnectBackoff, Retransmission};
 use crate::random::{Backoff, Random};
