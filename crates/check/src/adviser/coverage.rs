@@ -1,4 +1,29 @@
 //! Decides which requirements can be checked with what is known about a lock.
+//!
+//! The key `unmodeled` lists the features of a lock that the model does not simulate, separated by
+//! commas:
+//!
+//! | `unmodeled` | in the text | not checked |
+//! | --- | --- | --- |
+//! | `read-lock`, `queued-job` | Redisson’s `readLock()`, Laravel’s `job()` | everything |
+//! | `error-policy` | Curator’s `connectionStateErrorPolicy` | pauses, outages, split brain |
+//! | `provider`, `renewal-options`, `failsafe` | a ShedLock provider other than SQL, redsync’s `WithDriftFactor` and `WithSetNXOnExtend`, Patroni’s `failsafe_mode` | outages |
+//! | `additive-renewal` | redis-py’s `extend()` without `replace_ttl=True` | the failover time; with renewal also the work, pauses, outages and split brain |
+//! | `other-dcs`, `etcd-v2` | Patroni with a `kubernetes`, `consul` or `raft` section, or with `etcd`, whose keys expire by a wall clock, in place of `etcd3` | outages, the failover time |
+//! | `session-store` | Patroni on ZooKeeper, which caps `ttl`; the model is of Patroni on etcd | pauses, outages, the failover time, split brain |
+//! | `backoff` | a waiter’s own retry delays or time limit, such as redsync’s `WithTimeoutFactor` | `acquire` |
+//! | `succession` | a fair lock, a spin lock, a coordinated election | the failover time |
+//! | `scheduler` | a call of node-cron, NestJS’s `@Cron` or a similar scheduler anywhere in the text, until the user states `workload` to say whether the lock protects a job | the failover time, unless it is too long anyway |
+//! | `no-release` | a `@Scheduled` method that takes a lock, without any release | `skew`, and whether a minimum hold ends before the next run; there is no fix either |
+//! | `blocking-job` | a job whose call waits without a time limit, so that every instance runs it in turn: Curator’s `acquire()` or etcd’s `Lock()` | `skew`, the minimum hold, the failover time; a cron job also gets the error `waiter-repeats-job` |
+//! | `zero-timeout` | a Patroni timeout of 0, which is read as its minimum | nothing; it is an error without a fix |
+//! | `short-watchdog` | a `lockWatchdogTimeout` below 100 ms, which was probably meant in seconds | everything; it is an error without a fix |
+//! | `ignored-setting` | a timeout at the top level of Patroni’s own file | nothing; it is a warning |
+//! | `watchdog` | Patroni’s required watchdog | nothing; it removes the note `orphaned-child-process` |
+//! | `watchdog-margin` | a `safety_margin` of Patroni’s watchdog other than the default of 5 | pauses, outages |
+//!
+//! In a link of format 1, `unmodeled=timeouts` and `unmodeled=own-client` mean
+//! `request-timeout=unknown`, and for Redisson also `renew-retry=unknown`.
 
 use locksim_model::{ServiceKind, Setup};
 use locksim_params::library::syntax::Unmodeled;

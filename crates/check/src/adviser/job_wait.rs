@@ -2,6 +2,11 @@
 //!
 //! The timers fire together and there is no fault. The wait is compared with the time for which the
 //! lock is held, and not simulated, because it may be longer than any that the model supports.
+//!
+//! There is no finding if the lock only `protects=work`, if storage is `idempotent`, or if the
+//! waiter gives up before the minimum hold has ended. It is a warning if the wait is unknown, if
+//! only runs that are shorter than the stated `work` are repeated, or if the text does not show
+//! that the lock is released.
 
 use locksim_model::limits::with_skew;
 use locksim_model::{Duration, Outcome, StorageCheckKind};

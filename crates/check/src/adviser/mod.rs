@@ -15,6 +15,32 @@
 //! assert_eq!(fixed.print(), "library=redis-py&lease=60&work=40");
 //! assert!(!assess(&fixed).current.has_errors());
 //! ```
+//!
+//! # Rules for a fix
+//!
+//! - A new value is the smallest round number with which the settings have a safety margin. If
+//!   `wait` forces a shorter lease, the new lease is the longest that meets `wait`.
+//! - A fix keeps a leader’s tolerance of clock drift, which is the ratio of its lease to its
+//!   renewal deadline, unless `wait` forbids that. In that case, the deadline grows no more than
+//!   the required outage tolerance needs.
+//! - A fix lowers a tolerance only if a stated requirement or an error forces that. The report
+//!   names every *cost*, which is something that is worse after the fix than before.
+//! - For a cron job, the cost is the number of runs that it misses after a crash. That number
+//!   includes the run that crashed, but not later runs that are skipped because the work is long,
+//!   and it assumes that the timers of all instances fire together unless `skew` is stated. If
+//!   `wait` is stated, the cost is the failover time instead.
+//! - A longer lease for a leader delays every failover, so the report presents it as a *trade-off*,
+//!   with its gain and its cost, and never as a diff.
+//! - A fix tunes the connection if no lease meets `outage` or prevents split brain, or if that
+//!   allows a shorter one. It takes the values of the tuned example client, and only those that are
+//!   needed.
+//! - Unless `work` is stated, no fix adds or shortens a lease that is not renewed.
+//! - A minimum hold of two periods or more determines how often the job really runs, in place of
+//!   its schedule, so it gets no fix.
+//! - If a cron job can meet `wait` only when the timers of its instances fire together, it still
+//!   gets that fix, and the report says that `wait` is not checked.
+//! - Patroni adjusts invalid timeouts, so the adjusted values are evaluated. The fix changes only
+//!   one of the user’s values, if that is enough to make them valid and meet the requirements.
 
 mod advice;
 mod causes;

@@ -1,4 +1,9 @@
 //! The requirements, and the measurements that decide whether a lock meets them.
+//!
+//! For a job with a key per period and a lease shorter than the period, no other instance takes an
+//! expired lock before the next run is due, so `work`, `pause` and `outage` are met if the work
+//! ends before then. These limits then exceed those of `locksim limits`, which considers the lock
+//! alone.
 
 use locksim_analysis::bounds::{Bound, with_earliest_disconnect, with_longest_wait};
 use locksim_model::limits::{

@@ -3,6 +3,12 @@
 //! An edit only replaces a literal, with its unit, that nothing else depends on. Each one is verified
 //! by reading the edited text again. If a value cannot be changed that way, there is no edit at all,
 //! because a partial fix can be worse than none.
+//!
+//! The literal is either in the call or in the definition of a constant that only this lock uses.
+//! If other files can see that constant, `locksim check` looks for uses in the neighboring files
+//! and the scanned folders, while the page asks the user to look. An edit adds no option or import,
+//! and changes no factor of a product. There is no edit either if a `locksim:` comment repeats one
+//! of the values, or if another lock in the text would change.
 
 use locksim_params::library::syntax::{Reach, ValueSyntax};
 use locksim_params::{Key, Params, Value, schema};

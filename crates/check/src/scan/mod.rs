@@ -2,6 +2,30 @@
 //!
 //! This is `locksim check` without its input and output: the caller reads the files and prints the
 //! [`ScanResult`].
+//!
+//! # Settings in other files
+//!
+//! A scan follows no constants or properties across files. It joins only defaults and flags with
+//! their locks:
+//!
+//! - ShedLock’s `defaultLockAtMostFor` and Redisson’s `lockWatchdogTimeout` apply to each lock that
+//!   sets no lease, along with the other client settings in that file. The report names that file
+//!   as a condition. Of several files, the one that shares the most folders with the lock applies,
+//!   and a value on which equally near ones disagree is unknown. A file that creates its own client
+//!   inherits nothing.
+//! - A bare `--leader-elect` belongs to the program’s lock, unless its file names a component such
+//!   as kube-scheduler. Flags with durations take the place of a program whose file declares them,
+//!   and get their other settings and its requirements from it. If they may belong to several
+//!   programs whose comments differ, they need a comment of their own. If their comment changes one
+//!   of the program’s requirements, the program is checked too. Any other flags are a lock of their
+//!   own, such as that of a sidecar.
+//!
+//! A setting that is still assumed is unknown if another file has an option for it, and the
+//! library’s name appears in that file or in its path (below a directory that the user names). So
+//! is ShedLock’s renewal if such a file has a `KeepAliveLockProvider`, and another ShedLock
+//! provider or a Curator error policy counts as not modeled. The report cites the line. This does
+//! not apply to a lock whose file creates its own client or provider, nor to the arguments of
+//! another Redisson or node-redlock lock.
 
 mod facts;
 mod join;

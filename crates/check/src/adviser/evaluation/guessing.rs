@@ -1,4 +1,10 @@
 //! Finds what a met requirement presumes about the user's client and deployment, although nobody has stated it.
+//!
+//! Two kinds of guess need no confirmation. One is a setting that is `on` or `off`, if the
+//! requirement is met with both values. The other is the lease and the renewal threshold
+//! (node-redlock’s `automaticExtensionThreshold`) for the requirement `work`, as long as the lock
+//! is renewed. If a leader meets a stated requirement, it must also be established without a guess
+//! that it steps down in time when it is partitioned.
 
 use locksim_model::limits::LimitValue;
 use locksim_model::service::ZooKeeper;

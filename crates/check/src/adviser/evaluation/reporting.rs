@@ -1,4 +1,10 @@
 //! Turns statuses and measurements into findings.
+//!
+//! A missed requirement that depends on an assumed setting is normally only a warning. It is an
+//! error if that setting is `on` or `off` and the requirement is missed with both values, or if no
+//! outage is tolerated because the connection stays silent. A leader that fails even without a
+//! pause, and has no stated `pause`, gets `renewal-too-slow` or `shared-connection` in place of
+//! `pause-not-tolerated`.
 
 use locksim_model::Duration;
 use locksim_model::limits::LimitValue;
