@@ -160,6 +160,10 @@ export interface Keys {
   "present"?: boolean | "on" | "off";
   /** Whether the answer to the exercise is that it has no solution. */
   "impossible"?: boolean | "on" | "off";
+  /** Your own names for the clients `A` to `E`, the `service` and the `storage`, in their lanes and cards. A name has up to 24 characters and no comma, and is shortened where a lane is narrow. Sentences keep the letters. */
+  "names"?: string | number;
+  /** A heading above the run, which also names the tab, the exports, and a figure that has no `title`. */
+  "heading"?: string | number;
   /** A second run, shown below this one. */
   compare?: string;
   /** Sets several keys at once, in the same format as a simulator URL. Other attributes override it. */

@@ -168,7 +168,8 @@ class LockSimulator extends Base {
     for (const { name, value } of this.attributes) if (isKey(name)) query.set(name, attributeValue(name, value));
     // Hugo's shortcode gives every untitled figure the same link, which says less than the default.
     const [linkText, fallback] = [this.querySelector("a")?.textContent ?? "", defaultTitle(query)];
-    this.#caption.textContent = this.title || (fallback.startsWith(linkText) ? fallback : linkText);
+    this.#caption.textContent =
+      this.title || query.get("heading") || (fallback.startsWith(linkText) ? fallback : linkText);
     this.#frame?.setAttribute("title", this.#caption.textContent);
     this.#link.href = `${this.#site}?${query}`;
 

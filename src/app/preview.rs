@@ -83,6 +83,14 @@ fn render_diagram(container: &Element, scene: &Scene, is_figure: bool) -> Option
 /// Writes the text around the timeline: the sentence, the Fencing switch and the verdict.
 fn render_text(query: &ResolvedQuery, scene: &Scene, is_figure: bool) -> Option<()> {
     let sentence = find("#simulator .sentence")?;
+    if let Some(text) = query.view.heading.get() {
+        let first = find("#simulator .settings").unwrap_or(sentence.clone());
+        let heading = append(&first, "h2", text)?;
+        heading.set_attribute("class", "run-heading").ok()?;
+        heading.set_attribute("dir", "auto").ok()?;
+        first.before_with_node_1(&heading).ok()?;
+    }
+
     let controls = query.view.controls;
     if is_figure {
         sentence.set_text_content(Some(&figure_sentence(&scene.run, controls)));

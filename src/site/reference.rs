@@ -35,7 +35,7 @@ fn max_time_seconds() -> String {
 /// Returns a JSON array of the URL parameters that accept the value `on`. The custom element treats
 /// them as boolean attributes.
 pub fn boolean_keys_json() -> String {
-    let keys = KEYS.iter().filter(|key| key.kind.parse("on").is_some());
+    let keys = KEYS.iter().filter(|key| !key.kind.is_text() && key.kind.parse("on").is_some());
     let names: Vec<&str> = keys.map(|key| key.name).chain([schema::FENCING_ALIAS]).collect();
     format!("{}\n", json!(names))
 }
@@ -94,7 +94,7 @@ pub const KEY_GROUPS: [KeyGroup; 8] = [
     },
     KeyGroup {
         title: "Display",
-        keys: "map compare t client-view theme controls explanation state present",
+        keys: "heading names map compare t client-view theme controls explanation state present",
     },
     KeyGroup { title: "Questions and exercises", keys: "quiz ask exercise impossible" },
 ];

@@ -22,7 +22,7 @@ use locksim_model::fault::SearchTier;
 use locksim_model::search::{Bounds, FaultKinds, Search};
 use locksim_model::{FaultKind, Property};
 use locksim_params::search::{parse_kinds, parse_max_faults, parse_property};
-use locksim_params::{KEYS, Keyword, Query, ResolvedQuery, extract_query};
+use locksim_params::{KEYS, Keyword, Query, ResolvedQuery, extract_query, percent_encode};
 use locksim_view::course::Exercise;
 use locksim_view::diagram;
 use locksim_view::diagram::{Diagram, Placement, Scene, Theme, svg_file};
@@ -121,11 +121,23 @@ impl Settings {
     /// Joins the arguments into one query string and parses it. Exits with a usage error if the
     /// query is invalid.
     fn query(&self) -> ResolvedQuery {
-        let queries: Vec<&str> =
-            self.arguments.iter().map(|argument| extract_query(argument)).collect();
+        let queries: Vec<String> =
+            self.arguments.iter().map(|argument| query_of(argument)).collect();
         parse_query(&queries.join("&")).unwrap_or_else(|message| {
             exit_with(&clap::Error::raw(clap::error::ErrorKind::ValueValidation, message))
         })
+    }
+}
+
+/// Returns the query string of one argument. An author's text with a space or a `#` cannot be one, and
+/// is taken as it is.
+fn query_of(argument: &str) -> String {
+    let is_text = |name: &str| KEYS.iter().any(|key| key.name == name && key.kind.is_text());
+    match argument.split_once('=') {
+        Some((name, text)) if is_text(name) && text.contains([' ', '#']) => {
+            [name, "=", &percent_encode(text)].concat()
+        }
+        Some(_) | None => extract_query(argument).into(),
     }
 }
 
@@ -219,15 +231,20 @@ fn run(query: &ResolvedQuery, format: RunFormat) -> Output {
         RunFormat::Text => {
             let summary = run_summary(run);
             let log = log_text(run);
-            text_output(&replace_nbsp(&format!("{summary}\n{verdict}\n{log}")))
+            let preface = export::preface(query);
+            text_output(&replace_nbsp(&format!("{preface}{summary}\n{verdict}\n{log}")))
         }
         RunFormat::Json => text_output(&export::json(&Run::of(query.run()), &query.print())),
-        RunFormat::Svg => text_output(&svg_file(&titled_diagram(), Theme::Light)),
+        RunFormat::Svg => Ok(svg_file(&titled_diagram(), Theme::Light).into()),
         RunFormat::Png | RunFormat::Gif if io::stdout().is_terminal() => {
             Err("this format is binary. Redirect it to a file with `> FILE`.".into())
         }
-        RunFormat::Png => Ok(rasterize(&titled_diagram(), 2).encode_png()?),
+        RunFormat::Png => {
+            report_missing_glyphs(query);
+            Ok(rasterize(&titled_diagram(), 2).encode_png()?)
+        }
         RunFormat::Gif => {
+            report_missing_glyphs(query);
             let frames = diagram::animation_frames(&scene);
             let (first, _) = frames.first().ok_or("the animation has no frames")?;
             let mut gif = export::Gif::new(first.width as u16, first.height as u16)?;
@@ -236,6 +253,16 @@ fn run(query: &ResolvedQuery, format: RunFormat) -> Output {
             }
             Ok(gif.finish()?)
         }
+    }
+}
+
+fn report_missing_glyphs(query: &ResolvedQuery) {
+    let missing = export::missing_glyphs(&export::preface(query).replace('\n', " "));
+    if !missing.is_empty() {
+        print_message(&format!(
+            "notice: the built-in font lacks {missing}, so the image shows boxes instead. Use \
+            --format svg, or export the image from the page."
+        ));
     }
 }
 

@@ -1,4 +1,4 @@
-//! Starts and controls an example client, including its child processes. `docs/real-servers.md`
+//! Starts and controls an example client, including its child processes. `crates/harness/README.md`
 //! describes how the harness communicates with the client.
 
 use std::fs::{self, File};

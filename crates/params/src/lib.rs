@@ -28,6 +28,7 @@ mod deployment;
 mod durations;
 pub mod faults;
 mod keyword;
+mod labels;
 pub mod library;
 mod library_id;
 mod notice;
@@ -64,6 +65,7 @@ pub use connection_params::ConnectionParams;
 pub use deployment::{CacheScope, Deployment};
 pub use durations::{MINUTES_THRESHOLD, humanize_duration, parse_duration};
 pub use keyword::Keyword;
+pub use labels::{Heading, Label, Name, Names, Participant};
 use locksim_model::{Duration, StorageCheckKind};
 pub use notice::Notice;
 pub use options::{changed_options, options};
@@ -138,6 +140,10 @@ pub struct ViewOptions {
     pub exercise: u8,
     /// Whether the user's answer is that the exercise has no solution.
     pub impossible: bool,
+    /// The author's names for the clients, the lock service and storage.
+    pub names: Names,
+    /// The author's heading.
+    pub heading: Heading,
 }
 
 impl ViewOptions {
@@ -179,6 +185,8 @@ impl Default for Query {
             impossible: false,
             explanation: true,
             state: false,
+            names: Names::default(),
+            heading: Heading::default(),
         };
         Query { params: Params::default(), view }
     }
@@ -239,8 +247,8 @@ impl Query {
         Query { params: self.params.normalized(), view: ViewOptions { compare, ..self.view } }
     }
 
-    /// Returns the shortest equivalent query string, without the leading question mark. The result
-    /// never needs percent-encoding.
+    /// Returns the shortest equivalent query string, without the leading question mark. Only the
+    /// names and the heading need percent-encoding, which they get.
     ///
     /// Settings that currently have no effect are kept, because a later change may make them
     /// relevant. They are dropped only if the result would exceed [`MAX_PRINTED_LEN`]. If it is
@@ -278,7 +286,11 @@ impl Query {
         for key in KEYS.iter().filter(|key| !relevant_only || is_relevant(key)) {
             let value = (key.get)(&normalized);
             if value != (key.get)(&defaults) {
-                pairs.push([key.name, "=", &print(&key.kind, value)].concat());
+                let mut text = print(&key.kind, value);
+                if key.kind.is_text() {
+                    text = percent_encode(&text);
+                }
+                pairs.push([key.name, "=", &text].concat());
             }
         }
 
@@ -292,6 +304,17 @@ impl Query {
         }
         pairs.join("&")
     }
+}
+
+/// Encodes an author's text for a query string. The signs that separate the names stay readable.
+pub fn percent_encode(text: &str) -> String {
+    let parts = form_urlencoded::byte_serialize(text.as_bytes());
+    let readable = |part| match part {
+        "%2C" => ",",
+        "%3A" => ":",
+        other => other,
+    };
+    parts.map(readable).collect()
 }
 
 /// Applies the URL parameters in `text` to `parser`, except for `compare`. Its value is returned

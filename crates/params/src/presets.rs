@@ -7,7 +7,7 @@ use super::choices::Scenario;
 use super::params::Params;
 use super::schema::{self, KEYS, Key};
 use super::{Query, Value, default_query, options};
-use crate::library::LibraryId;
+use crate::library::{LibraryId, LibrarySpec};
 
 /// A selection that the user makes in the UI.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -17,6 +17,8 @@ pub enum UserChoice {
     Service(ServiceKind),
     /// A workload, with the scenario that demonstrates its typical failure.
     Workload(WorkloadKind),
+    /// A client library with its service, or none.
+    Library(Option<LibraryId>),
     /// A scenario of the same workload.
     Scenario(Scenario),
     /// A value for any other run parameter.
@@ -96,6 +98,16 @@ impl Preset {
         Preset { library: params.library().map(|library| library.id), service, workload, scenario }
     }
 
+    /// Returns the preset for a workload, with the scenario that demonstrates its typical failure.
+    fn with_workload(self, workload: WorkloadKind) -> Preset {
+        let scenario = match workload {
+            WorkloadKind::Update => Scenario::Pause,
+            WorkloadKind::Cron => Scenario::SchedulerSkew,
+            WorkloadKind::Leader => Scenario::Outage,
+        };
+        Preset { workload, scenario, ..self }
+    }
+
     /// Returns the preset's parameters, without any user overrides.
     fn params(self) -> Params {
         let Preset { library, service, workload, scenario } = self;
@@ -106,21 +118,28 @@ impl Preset {
     }
 }
 
-/// Returns the preset that applies after the user's choice. Selecting a service or a workload
-/// clears the library.
+/// Returns the preset that applies after the user's choice. The library stays unless the new service or
+/// workload rules it out.
 fn preset_after(params: &Params, choice: UserChoice) -> Preset {
     let preset = Preset::of(params);
     match choice {
         UserChoice::Value(..) => preset,
         UserChoice::Scenario(scenario) => Preset { scenario, ..preset },
         UserChoice::Workload(workload) => {
-            let scenario = match workload {
-                WorkloadKind::Update => Scenario::Pause,
-                WorkloadKind::Cron => Scenario::SchedulerSkew,
-                WorkloadKind::Leader => Scenario::Outage,
-            };
-            Preset { library: None, workload, scenario, ..preset }
+            let library =
+                preset.library.filter(|library| library.spec().workloads.contains(&workload));
+            Preset { library, ..preset.with_workload(workload) }
         }
+        UserChoice::Library(None) => Preset { library: None, ..preset },
+        UserChoice::Library(library @ Some(id)) => {
+            let LibrarySpec { service, workloads, .. } = *id.spec();
+            if workloads.contains(&preset.workload) {
+                Preset { library, service, ..preset }
+            } else {
+                Preset::of(&id.default_params())
+            }
+        }
+        UserChoice::Service(service) if service == preset.service => preset,
         UserChoice::Service(service) => {
             // Keep a workload or scenario that differs from the old service's default.
             let [old, new] = [params.service, service].map(service_defaults);

@@ -349,6 +349,10 @@ keys! {
         always_relevant, view.present, Value::Switch, Value::switch;
     IMPOSSIBLE "impossible": ValueKind::Switch, "Whether the answer to the exercise is that it has no solution.",
         always_relevant, view.impossible, Value::Switch, Value::switch;
+    NAMES "names": ValueKind::Names, "Your own names for the clients `A` to `E`, the `service` and the `storage`, in their lanes and cards. A name has up to 24 characters and no comma, and is shortened where a lane is narrow. Sentences keep the letters.",
+        always_relevant, view.names, Value::Names, Value::names;
+    HEADING "heading": ValueKind::Heading, "A heading above the run, which also names the tab, the exports, and a figure that has no `title`.",
+        always_relevant, view.heading, Value::Heading, Value::heading;
 }
 
 /// The URL parameters of a connection.
@@ -402,6 +406,8 @@ pub fn reference_rows() -> Vec<[String; 4]> {
             ValueKind::Switch => "`on`, `off`".into(),
             ValueKind::Faults | ValueKind::FaultStart | ValueKind::Starts => "see below".into(),
             ValueKind::Controls => "a list, such as `service:locked,pause`, or `none`".into(),
+            ValueKind::Names => "a list, such as `A:billing-1,storage:invoices`".into(),
+            ValueKind::Heading => key.kind.describe_allowed(),
             ValueKind::Search => "`none`, `search`; with options, such as `search:late:2`".into(),
             ValueKind::Quiz => {
                 "`none`, `stored`, `holder`, `loss`; with a time, such as `holder~6.5`".into()

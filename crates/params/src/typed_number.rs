@@ -9,6 +9,17 @@ const ZEROS: [char; 5] = ['\u{660}', '\u{6f0}', '\u{966}', '\u{9e6}', '\u{e50}']
 /// The distance in Unicode from an ASCII character to its fullwidth form.
 const FULLWIDTH_OFFSET: u32 = 0xfee0;
 
+/// The words for units, each with its abbreviation. One that contains another comes first.
+const UNIT_WORDS: [(&str, &str); 7] = [
+    ("millisecond", "ms"),
+    ("second", "s"),
+    ("sec", "s"),
+    ("minute", "min"),
+    ("min", "min"),
+    ("hour", "h"),
+    ("day", "d"),
+];
+
 /// Returns `text` with ASCII in place of fullwidth characters, local digits and local separators.
 pub(crate) fn to_ascii(text: &str) -> String {
     text.trim().chars().map(ascii_equivalent).collect()
@@ -25,13 +36,17 @@ fn ascii_equivalent(character: char) -> char {
     ascii.unwrap_or(character)
 }
 
-/// Returns the text of one number or duration as a URL spells it: in ASCII, and with a decimal point.
+/// Returns the text of one number or duration as a URL spells it: in ASCII, with a decimal point
+/// and with abbreviated units.
 ///
 /// # Errors
 ///
 /// Returns a message if a comma could also be a thousands separator, as in `12,000`.
 pub fn normalize(text: &str) -> Result<String, String> {
-    let ascii = to_ascii(text);
+    let abbreviate = |text: String, (word, unit): &(&str, &str)| {
+        text.replace(&[word, "s"].concat(), unit).replace(word, unit)
+    };
+    let ascii = UNIT_WORDS.iter().fold(to_ascii(text), abbreviate);
     let Some((before, after)) = ascii.split_once(',') else {
         return Ok(ascii);
     };

@@ -290,9 +290,11 @@ fn small_value(key: &'static Key) -> BoxedStrategy<Value> {
                 .prop_map(|at| Value::Starts(StartTimes::default().with(ClientId::A, at)))
                 .boxed(),
         ),
-        ValueKind::Controls | ValueKind::Quiz | ValueKind::Search => {
-            Just(key.default_value()).boxed()
-        }
+        ValueKind::Controls
+        | ValueKind::Quiz
+        | ValueKind::Search
+        | ValueKind::Names
+        | ValueKind::Heading => Just(key.default_value()).boxed(),
     };
     // Any one of these replaces the ideal connection, which most runs have.
     if CONNECTION_KEYS.contains(&key) {

@@ -13,6 +13,7 @@ use locksim_view::text::{Verdict, intro_caption};
 
 use super::announcer::Announcer;
 use super::reason::Reason;
+use super::timeline::MarkerStep;
 use crate::app::browser;
 use crate::app::context::{
     use_mode, use_navigator, use_next_step, use_pauser, use_playback, use_player, use_quiz,
@@ -73,6 +74,7 @@ pub fn Caption(
                 <p class="cap">{text}</p>
                 <p class="explanation">{explanation}</p>
                 <Announcer text=feedback />
+                <MarkerStep />
             </div>
             {children()}
         </div>

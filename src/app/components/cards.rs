@@ -3,6 +3,7 @@
 use leptos::prelude::*;
 use locksim_analysis::snapshot::Belief;
 use locksim_model::{ClientId, StorageCheckKind, Time};
+use locksim_params::Participant;
 use locksim_view::cards::{
     Cards, ClientCard, Connection, ConnectionState, Emphasis, Flights, FlyingCopy, Meter, Phrase,
     Pose, ProcessState, ServerTile, Sheet, StorageCard, list_item,
@@ -70,7 +71,7 @@ fn LockService(cards: Memo<Cards>) -> impl IntoView {
     };
     view! {
         <div class="card lock-card">
-            <div class="card-title"><h2>"Lock service"</h2>{move || phrase(service.get())}</div>
+            <div class="card-title">{title(Participant::Service, "Lock service")}{move || phrase(service.get())}</div>
             <ol class="tiles" aria-label="Servers">{move || tiles.get().into_iter().map(tile).collect_view()}</ol>
             <LeaseMeter meter=Memo::new(move |_| cards.read().lock.meter.clone()) />
         </div>
@@ -108,10 +109,18 @@ fn Client(id: ClientId, card: ClientCard) -> impl IntoView {
         Belief::WronglyHolds => "wrong",
         Belief::HasLost => "lost",
     });
+    // Sentences use the letter, so it stays before the author's name.
+    let name = name_of(Participant::Client(id));
+    let title = move || match name() {
+        Some(name) => {
+            view! { <h2 class="named">{format!("{id}: ")}<bdi>{name}</bdi></h2> }.into_any()
+        }
+        None => view! { <h2><span>"Client "</span>{id.to_string()}</h2> }.into_any(),
+    };
     view! {
         <div class="client-column" data-client=id.to_string()>
             <div class="card client-card" data-condition=condition data-belief=belief>
-                <div class="card-title"><h2><span>"Client "</span>{id.to_string()}</h2>{mark}</div>
+                <div class="card-title">{title}{mark}</div>
                 <div class="client-words">{phrase(headline)}{phrase(status)}</div>
                 {clock.map(|clock| view! { <div class="client-clock">{phrase(clock)}</div> })}
                 <div class="sheet-slot">{copy.map(|sheet| view! { <SheetView sheet /> })}</div>
@@ -126,7 +135,7 @@ fn Client(id: ClientId, card: ClientCard) -> impl IntoView {
 fn Storage(card: StorageCard) -> impl IntoView {
     view! {
         <div class="card storage-card">
-            <div><h2>"Storage"</h2>{card.memory.map(phrase)}</div>
+            <div>{title(Participant::Storage, "Storage")}{card.memory.map(phrase)}</div>
             <SheetView sheet=card.file />
             {phrase(card.rule)}
         </div>
@@ -188,6 +197,18 @@ fn SheetView(sheet: Sheet) -> impl IntoView {
             <ul>{lines.iter().map(kept).collect_view()}{lost_lines.iter().map(lost).collect_view()}</ul>
         </div>
     }
+}
+
+/// Returns a function that gives the author's name for a participant.
+fn name_of(participant: Participant) -> impl Fn() -> Option<String> + Copy + Send {
+    let run = use_run();
+    move || run.scene().names.get(participant).map(String::from)
+}
+
+/// The title of a card, which is the author's name or else the `role`.
+fn title(participant: Participant, role: &'static str) -> impl IntoView {
+    let name = name_of(participant);
+    view! { <h2 class=move || name().map(|_| "named")><bdi>{move || name().unwrap_or(role.into())}</bdi></h2> }
 }
 
 fn connection(Connection { state, label }: Connection) -> impl IntoView {

@@ -17,7 +17,7 @@ use super::field::{Menu, NumberField, ShownValue, Switch, set_key};
 use crate::app::context::{use_mode, use_navigator, use_run, use_url};
 use crate::app::state::url::Change;
 
-/// The sentence that describes the run. The client view has it as plain text.
+/// The author's heading, and the sentence that describes the run. The client view has it as plain text.
 #[component]
 pub fn Sentence(
     /// The version with controls: [`Settings`] or [`ShortSentence`].
@@ -25,13 +25,18 @@ pub fn Sentence(
 ) -> impl IntoView {
     let url = use_url();
     let run = use_run();
-    move || {
+    let sentence = move || {
         if url.is_client_view() {
             view! { <p class="sentence">{move || run.sentence()}</p> }.into_any()
         } else {
             untrack(|| children())
         }
-    }
+    };
+    let heading = move || {
+        let text = url.query().view.heading.get()?.to_string();
+        Some(view! { <h2 class="run-heading" dir="auto">{text}</h2> })
+    };
+    (heading, sentence)
 }
 
 /// The full sentence, and the Fencing switch if it is offered.

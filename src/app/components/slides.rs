@@ -61,6 +61,12 @@ pub fn SlideControls(
             leave();
         }
     });
+    // After a choice, Space should advance instead of pressing the same control again.
+    browser::listen(&window(), "click", move |event| {
+        if browser::is_within(event, "[role=switch], .step-control .btn") {
+            request_animation_frame(|| browser::focus_in_place("[data-id=next-slide]"));
+        }
+    });
     browser::listen(&window(), "keydown", move |event| {
         let event: &KeyboardEvent = event.unchecked_ref();
         let is_in = |selector| browser::is_within(event, selector);

@@ -7,6 +7,7 @@ use locksim_params::presets::UserChoice;
 use locksim_params::{Params, Query, ViewOptions};
 use locksim_view::diagram::{Placement, Story};
 use locksim_view::player::Input;
+use locksim_view::text::service_name;
 
 use super::playback::Playback;
 use crate::app::browser;
@@ -50,14 +51,25 @@ impl Navigator {
     }
 
     /// Seeks to the playback position in the initial URL. On the main page, also applies the theme
-    /// and starts handling the browser's back and forward buttons.
+    /// and the heading, and starts handling the browser's back and forward buttons.
     pub fn start(self) {
         self.seek_to_query();
+        // A link should open the search only if its sender sees it.
+        Effect::new(move || {
+            if !self.panels.is_open(Panel::Faults) {
+                self.url.update_view(|view| view.search = None);
+            }
+        });
         // An embedded figure adds no history entries, and its script sets the theme.
         if self.url.place() != Placement::Page {
             return;
         }
         Effect::new(move || browser::set_theme(self.url.query().view.theme));
+        Effect::new(move |own_title: Option<String>| {
+            let own_title = own_title.unwrap_or_else(|| document().title());
+            document().set_title(self.url.query().view.heading.get().unwrap_or(&own_title));
+            own_title
+        });
         self.url.follow_history(move |query_string| self.load(query_string));
     }
 
@@ -149,7 +161,24 @@ impl Navigator {
 
     /// Applies a value that the user selected, along with any presets that go with it.
     pub fn pick(self, change: Change, choice: UserChoice) {
+        let library = self.url.query_untracked().params.library();
         self.edit(change, |params| self.url.apply_choice(params, choice));
+
+        let params = self.url.query_untracked().params;
+        let obstacle = match choice {
+            UserChoice::Service(service) => service_name(service),
+            UserChoice::Workload(_) => "this workload",
+            UserChoice::Library(_) | UserChoice::Scenario(_) | UserChoice::Value(..) => return,
+        };
+        if let Some(library) = library
+            && params.library.is_none()
+        {
+            let notice = format!(
+                "{} is not for {obstacle}, so the clients now use no library.",
+                library.name
+            );
+            self.url.update_notices(|notices| notices.push(notice));
+        }
     }
 
     /// Changes the display options of the current run, and adds a history entry.

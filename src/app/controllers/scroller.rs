@@ -32,7 +32,7 @@ struct Tracking {
 pub struct Scroller {
     place: Placement,
     tracking: StoredValue<Option<Tracking>>,
-    /// The empty room below the controls, in pixels. On a phone, it lets the page scroll once to a
+    /// The empty room below the figure, in pixels. On a phone, it lets the page scroll once to a
     /// whole line, and then takes up what later runs need.
     spare_room: RwSignal<f64>,
 }
@@ -42,7 +42,7 @@ impl Scroller {
         Scroller { place, tracking: StoredValue::new(None), spare_room: RwSignal::new(0.0) }
     }
 
-    /// Returns the declaration that tells style sheets how much room to leave below the controls.
+    /// Returns the declaration that tells style sheets how much room to leave below the figure.
     pub fn room_style(self) -> String {
         format!("--spare-room: {}px", self.spare_room.get() as i32)
     }

@@ -145,8 +145,17 @@ impl Lesson {
         !matches!(self.activity(), LessonActivity::Experiment { .. } | LessonActivity::Summary)
     }
 
+    /// Shows the first slide of the step. A question that has been answered is asked again.
+    pub fn start_slides(self) {
+        if self.quiz.answered().is_some() {
+            self.show(self.position());
+        } else {
+            self.rewind_slides();
+        }
+    }
+
     /// Goes to the first keyframe of the step, if it is presented by keyframes.
-    pub fn rewind_slides(self) {
+    fn rewind_slides(self) {
         if self.url.is_presenting() && self.has_keyframe_slides() {
             self.player.seek(0.0);
         }

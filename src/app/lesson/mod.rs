@@ -49,6 +49,7 @@ pub fn mount_lesson(root: HtmlElement) {
 pub fn LessonPage(query: String) -> impl IntoView {
     init_page("", Placement::Lesson);
     site_frame::init();
+    use_timeline().show_markers();
     Effect::new(article::connect_links);
     let mode = use_mode();
     let lesson = Lesson::start(&query);
@@ -283,7 +284,7 @@ fn StepLinks(lesson: Lesson) -> impl IntoView {
     view! {
         <p class="step-links row small">
             <a class="txt" data-id="open" hidden=move || lesson.position().next().is_none() href=simulator_url>"Open in the simulator"</a>
-            <PresentButton on_enter=move || lesson.rewind_slides() />
+            <PresentButton on_enter=move || lesson.start_slides() />
         </p>
     }
 }

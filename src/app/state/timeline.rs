@@ -75,7 +75,13 @@ impl TimelineState {
                 || player.get().verdict_override().is_some();
             // The fault editor draws over the diagram.
             let is_covered = panels.is_open(Panel::Faults);
-            if has_other_text || is_covered { Markers::Hidden } else { markers.get() }
+            // The lesson's slides have no list of steps, and their audience no pointer.
+            let is_unexplained = url.place() == Placement::Lesson && url.is_presenting();
+            if has_other_text || is_covered || is_unexplained {
+                Markers::Hidden
+            } else {
+                markers.get()
+            }
         });
 
         let shows_cards = Memo::new(move |_| mode.get().shows_cards());
@@ -184,14 +190,28 @@ impl TimelineState {
         self.markers.get()
     }
 
-    /// Shows markers, if the page has the sentences that go with them.
+    /// Shows markers, if the page has a caption that can show their sentences.
     pub fn show_markers(self) {
         self.markers.set(Markers::Shown);
     }
 
     /// Highlights the marker of the step with this number, or none.
     pub fn highlight_marker(self, number: Option<usize>) {
-        let wanted = number.map_or(Markers::Shown, Markers::Highlighting);
+        self.set_markers(number.map_or(Markers::Shown, Markers::Highlighting));
+    }
+
+    /// Highlights the marker of the step with this number and shows its sentence, or none.
+    pub fn explain_marker(self, number: Option<usize>) {
+        self.set_markers(number.map_or(Markers::Shown, Markers::Explaining));
+    }
+
+    /// Returns the number of the step whose sentence is shown, as long as its marker is visible.
+    pub fn explained_marker(self) -> Option<usize> {
+        let Markers::Explaining(number) = self.markers.get() else { return None };
+        if number <= self.frame().diagram.markers.len() { Some(number) } else { None }
+    }
+
+    fn set_markers(self, wanted: Markers) {
         if let Some(current) = self.markers.try_get_untracked()
             && current != Markers::Hidden
             && current != wanted

@@ -291,6 +291,10 @@ impl UrlState {
         }
 
         query.view.time = Duration::ZERO;
+        // A search belongs to the run for which it was started.
+        if query.params != before.params && query.view.search == before.view.search {
+            query.view.search = None;
+        }
         query.params.library = query.params.library().map(|library| library.id);
 
         // Notices about earlier parameters may no longer apply.

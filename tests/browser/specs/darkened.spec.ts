@@ -188,3 +188,16 @@ for (const colorScheme of ["light", "dark"] as const)
     await page.getByRole("button", { name: "Show the state" }).click();
     await expectLegible(page, page.locator(".cards"));
   });
+
+test("with auto dark mode, the knob of a switch has a contrast of 3 to 1, on and off", async ({ page }) => {
+  for (const query of ["", "storage=fencing"]) {
+    await open(page, query);
+    await DARKENERS["auto dark mode"](page);
+    // This part of the track has one half of the knob in either position.
+    const track = { text: "", left: 0.25, top: 0.35, width: 0.5, height: 0.3 };
+    await expect(async () => {
+      const [{ low, high }] = await measure(page, await page.getByRole("switch").screenshot(), [track]);
+      expect((high + 0.05) / (low + 0.05), query).toBeGreaterThanOrEqual(3);
+    }).toPass({ timeout: 10_000 });
+  }
+});

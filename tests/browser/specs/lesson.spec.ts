@@ -316,3 +316,42 @@ test("at 200 % zoom, Next never leaves the focus out of view", { tag: "@layout" 
   await expect(page).toHaveURL(/step=/);
   await expect(page.locator(":focus")).toBeInViewport();
 });
+
+test("on a slide, Space advances after a choice or a switch", async ({ page }) => {
+  for (const [step, control] of [
+    ["balance", page.getByRole("button", { name: "Compare-and-set" })],
+    ["redlock", page.getByRole("switch")],
+  ] as const) {
+    await openLesson(page, `step=${step}&present=on`);
+    await control.click();
+    await expect(page.getByRole("button", { name: "Next slide" })).toBeFocused();
+    await page.keyboard.press("Space");
+    await expect(page).not.toHaveURL(new RegExp(`step=${step}`));
+  }
+});
+
+test("Present asks a question again that has been answered", async ({ page }) => {
+  await openLesson(page, "step=delay");
+  await page.locator(".strip .answers button").first().click();
+  await expect(page.locator("html")).toHaveAttribute("data-disclosure", "answer");
+  await page.getByRole("button", { name: "Present" }).click();
+  await expect(page.locator("html")).toHaveAttribute("data-disclosure", "question");
+});
+
+test("on a slide, each label of the map stays within its band @layout", async ({ page }) => {
+  await page.setViewportSize({ width: 1920, height: 1080 });
+  await page.goto("learn.html?step=map&present=on");
+  const labels = page.locator(".map-strip > span");
+  await expect(labels.first()).toBeVisible();
+  const overflowing = () => labels.evaluateAll((all) => all.filter((it) => it.scrollWidth > it.clientWidth).length);
+  await expect.poll(overflowing).toBe(0);
+});
+
+test("on a phone, the dock leaves the lanes visible that a caption names", async ({ page }) => {
+  await page.setViewportSize(WINDOWS.phone);
+  // Redlock's caption names no lane below that of client B.
+  for (const [step, covered] of Object.entries({ pause: 1, strip: 1, redlock: 90, balance: 1 })) {
+    await openLesson(page, `step=${step}`);
+    await expectToFit(page.locator(".stage canvas"), covered);
+  }
+});

@@ -1,7 +1,7 @@
 // Links to which another site has added keys.
 
 import { expect, type Page, test } from "@playwright/test";
-import { blockRequests, caption, diagram, open, WINDOWS } from "../simulator";
+import { blockRequests, caption, diagram, open, useTool, WINDOWS } from "../simulator";
 
 const FOREIGN = "utm_source=a&utm_medium=b&fbclid=1&ref=a&zq7=lease&wombat&feed=rss&t=1700000000&t=7Zq-x&t=1.2.3&t=2n";
 const notices = (page: Page) => page.locator(".notice:visible");
@@ -99,4 +99,23 @@ test("Share, the printed page, and the address after an edit have no foreign key
   await expect(page.getByRole("switch")).not.toBeChecked();
   await expect(caption(page)).toHaveText("Nothing is lost.");
   await expect(notices(page)).toHaveCount(0);
+});
+
+test("the link to a quiz has the quiz", async ({ page }) => {
+  await open(page);
+  await useTool(page, "Quiz");
+  await page.getByRole("button", { name: "Share" }).click();
+  await expect(page.getByLabel("Link to this run")).toHaveValue(/quiz=/);
+});
+
+test("a link starts a search only while its sender sees that", async ({ page }) => {
+  await open(page, "ask=search");
+  await expect(page.getByRole("button", { name: /^(Stop|Find a fault)/ })).toBeVisible();
+  await expect(page).toHaveURL(/ask=search/);
+  await page.keyboard.press("Escape");
+  await expect(page).not.toHaveURL(/ask=/);
+
+  await open(page, "ask=search");
+  await page.getByRole("combobox", { name: "Scenario" }).selectOption("crash");
+  await expect(page).toHaveURL(/scenario=crash$/);
 });

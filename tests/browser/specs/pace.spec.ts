@@ -69,15 +69,19 @@ test("along the path, a phone scrolls to whole lines, and only when the stage ne
   const place = async () => Math.round((await main(page).boundingBox())!.y);
   const before = await place();
   const positions = new Set<number>();
+  const gaps = new Set<number>();
   for (const label of ["Pause A", "Resume A", "Protect B’s", "try again", "clock jumps"]) {
     await main(page).filter({ hasText: label }).click();
     await expect(page.locator(".next-btn.primary")).toBeHidden();
     await playToInvitation(page);
     await expect.poll(place, label).toBe(before);
     positions.add(await page.evaluate(() => scrollY));
+    const controls = (await page.locator(".stage-controls").boundingBox())!;
+    gaps.add(Math.round((await page.locator(".views").boundingBox())!.y - controls.y - controls.height));
   }
   if (HAS_PINNED_FONTS) {
     expect(positions.size).toBe(1);
+    expect([...gaps]).toEqual([8]);
     expect(Math.abs((await page.locator(".stage-controls").boundingBox())!.y)).toBeLessThan(1);
   }
 

@@ -281,3 +281,9 @@ test("an invalid number leaves no history entry of its valid beginning", async (
   await page.goBack();
   await expect(page).toHaveURL(/\/$/);
 });
+
+test("on a laptop, the dock leaves the axis of Redlock's tall diagram visible", async ({ page }) => {
+  await page.setViewportSize(laptop);
+  await open(page, REDLOCK);
+  await expectToFit(diagram(page), 1);
+});

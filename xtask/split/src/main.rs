@@ -5,6 +5,7 @@
 //! in `dist/`. `cargo xtask build` runs it in the project root, with `wasm-bindgen` on the `PATH`
 //! and the path of esbuild as its argument.
 
+mod imports;
 mod optimize;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -12,9 +13,11 @@ use std::env;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result, anyhow, ensure};
+use walrus::Module;
 use wasm_split_cli_support::{Options, transform};
 use xshell::{Shell, cmd};
 
+use crate::imports::shorten_imports;
 use crate::optimize::optimize;
 
 /// The compiler’s output, relative to the target directory.
@@ -64,6 +67,10 @@ fn split(sh: &Shell, esbuild: &Path) -> Result<()> {
     )
     .run()?;
     let core = folder.join("lock-simulator_bg.wasm");
+    let script = folder.join("lock-simulator.js");
+    let mut module = Module::from_file(&core)?;
+    let glue = shorten_imports(&mut module, sh.read_file(&script)?);
+    module.emit_wasm_file(&core)?;
     optimize(sh, &[vec![core.clone()], split.split_modules].concat(), &target.join("optimized"))?;
     sh.copy_file(core, "dist")?;
 
@@ -72,8 +79,7 @@ fn split(sh: &Shell, esbuild: &Path) -> Result<()> {
     join_modules(sh, folder, &files)?;
 
     // Bundling everything into one script saves the browser a round trip.
-    let script = folder.join("lock-simulator.js");
-    sh.write_file(&script, sh.read_file(&script)? + &prefetch_function(&dependencies, &files))?;
+    sh.write_file(&script, glue + &prefetch_function(&dependencies, &files))?;
     let bundle =
         cmd!(sh, "{esbuild} {script} --bundle --format=esm --log-level=error").quiet().read()?;
     Ok(sh.write_file("dist/lock-simulator.js", bundle)?)

@@ -5,6 +5,7 @@ use locksim_model::fact::AbandonReason;
 use locksim_model::{AbortPolicy, ClientId, Event, EventKind, Time};
 
 use super::cursor::{AcquireFailure, TraceCursor, ends_interruption};
+use crate::run::ServiceFaultKind;
 
 /// An event in which a client requests the lock or learns about its state.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -44,7 +45,7 @@ pub enum LockAnnotation {
         /// Whether the client can tell.
         awareness: ExpiryAwareness,
         /// Whether only the client's clock says so. That clock is correct, but the service keeps the
-        /// lock for as long as the client goes on using it.
+        /// lock for as long as the client goes on using it, or has restarted its lease.
         is_only_local: bool,
     },
     /// The client's library detects that the lock is lost.
@@ -175,11 +176,19 @@ impl LockAnnotation {
                 let is_kept = tracker.holds(me)
                     && client().lock_lost_at.is_none()
                     && at < client().hold_ended_at;
+                // A new leader of the service can give the lease a fresh start.
+                let is_restarted = tracker.holds(me)
+                    && !setup.profile().is_timed_by_waiters()
+                    && run.service_faults.iter().any(|fault| {
+                        fault.kind == ServiceFaultKind::Leaderless
+                            && fault.span.from <= at
+                            && at.since(fault.span.to.min(at)) < setup.granted_lease()
+                    });
                 let is_clock_wrong =
                     state.clock_changed && setup.profile().client_clock.follows(setup.slew);
                 LockAnnotation::LocalLeaseExpired {
                     awareness,
-                    is_only_local: is_kept && !is_clock_wrong,
+                    is_only_local: (is_kept || is_restarted) && !is_clock_wrong,
                 }
             }
             EventKind::LossDetected { handled, .. }

@@ -54,6 +54,31 @@ pub(super) fn is_significant(part: Duration, whole: Duration) -> bool {
     part >= MIN_REPORTED_DELAY && part * 20 > whole
 }
 
+/// Returns the faults of a run that are responsible for its downtime during `span`.
+fn responsible_faults(run: &Run, span: Interval, budget: &StepBudget) -> Vec<Fault> {
+    let duration = span.duration();
+    let time_added = |&fault: &Fault| {
+        let world = World::new(&rerun_without(&run.resolved, &run.trace, &[Cause::Fault(fault)]));
+        let onset = span.from + duration.min(MIN_REPORTED_DELAY);
+        if world.clone().downtime_between(span.from, onset, budget).is_zero() {
+            return (fault, duration);
+        }
+        (fault, duration.saturating_sub(world.downtime_between(span.from, span.to, budget)))
+    };
+    let added: Vec<(Fault, Duration)> = run.setup().faults.iter().map(time_added).collect();
+
+    // Removing any fault can change a waiter's random backoff, so blame one only if the downtime gets
+    // much shorter. Less will do for a repetition of such a fault, or their count would be wrong.
+    let is_major = |time: Duration| time * 4 > duration;
+    let is_responsible = |&&(fault, time): &&(Fault, Duration)| {
+        let is_major_twin = |&(other, time): &(Fault, Duration)| {
+            other.kind == fault.kind && other.target == fault.target && is_major(time)
+        };
+        is_major(time) || (is_significant(time, duration) && added.iter().any(is_major_twin))
+    };
+    added.iter().filter(is_responsible).map(|(fault, _)| *fault).collect()
+}
+
 impl Downtime {
     /// Returns the duration of the downtime if that is the whole time without a leader.
     pub fn leaderless(&self) -> Option<Duration> {
@@ -71,16 +96,6 @@ impl Downtime {
             .filter(|idle| idle.to != NEVER && idle.to < run.trace.end)?;
         let setup = run.setup();
         let duration = span.duration();
-
-        let is_responsible = |fault: &Fault| {
-            let world =
-                World::new(&rerun_without(&run.resolved, &run.trace, &[Cause::Fault(*fault)]));
-            let onset = span.from + duration.min(MIN_REPORTED_DELAY);
-            // Removing any fault can change a waiter's random backoff, so blame the fault only if
-            // the downtime gets much shorter.
-            world.clone().downtime_between(span.from, onset, budget).is_zero()
-                || world.downtime_between(span.from, span.to, budget) * 4 < duration * 3
-        };
 
         let last_tenure = run.tenures.iter().rposition(|tenure| tenure.span.from <= span.from);
         let next = run.attempts().find(|attempt| attempt.acquired_at == Some(span.to));
@@ -130,7 +145,7 @@ impl Downtime {
         let blocked = why_held.map_or(Duration::ZERO, |(_, time)| time) + withheld;
         Some(Downtime {
             span,
-            faults: setup.faults.iter().copied().filter(is_responsible).collect(),
+            faults: responsible_faults(run, span, budget),
             last_tenure,
             late_candidate: late_candidate(run, span),
             causes: causes.collect(),

@@ -321,12 +321,7 @@ impl CheckQuery {
     /// Returns the workloads that the library is used for, plus the current workload.
     pub fn supported_workloads(&self) -> Vec<WorkloadKind> {
         let is_supported = |workload: &WorkloadKind| {
-            self.lock.library().is_none_or(|library| {
-                let variants =
-                    library.example_client().into_iter().flat_map(|client| client.variants);
-                let mut queries = variants.map(|variant| variant.query).chain([""]);
-                queries.any(|query| library.id.params_with(query).workload == *workload)
-            })
+            self.lock.library().is_none_or(|library| library.workloads.contains(workload))
         };
         WorkloadKind::ALL
             .iter()

@@ -161,3 +161,17 @@ fn key_that_the_service_lacks_gets_a_notice() {
     assert!(text(&output.stderr).starts_with("notice: release has no effect"));
     stdout_of("run", &["service=redis", "release=naive"]);
 }
+
+#[test]
+fn heading_and_names_are_taken_as_typed() {
+    let report = stdout_of("run", &["heading=Incident #42: R&D + 5% <b>", "names=A:billing-1"]);
+    assert!(report.starts_with("Incident #42: R&D + 5% <b>\nClient A: billing-1.\n"), "{report}");
+    assert!(stdout_of("run", &["heading=One+%26+two&pause=3"]).starts_with("One & two\n"));
+}
+
+#[test]
+fn image_says_which_glyphs_it_lacks() {
+    let notices = |name| super::locksim("run", &[name, "--format=png"]).stderr;
+    assert!(super::text(&notices("names=A:锁-1")).contains("font lacks 锁,"));
+    assert_eq!(notices("names=A:Zoë-فاتورة"), b"");
+}

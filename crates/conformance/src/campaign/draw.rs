@@ -258,7 +258,7 @@ fn draw_fault(run: &Resolved, random: &mut Rng) -> Option<Fault> {
 }
 
 /// Returns whether the harness can inject a fault of this kind into the run’s real servers and
-/// clients. `docs/real-servers.md` gives the reasons.
+/// clients. `crates/harness/README.md` gives the reasons.
 fn can_inject(run: &Resolved, kind: FaultKind, target: Target) -> bool {
     let service = run.setup().service.kind();
     let is_patroni = is_bootstrapped(run.params());

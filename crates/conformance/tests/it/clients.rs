@@ -261,7 +261,7 @@ fn late_write_or_missing_takeover_exceeds_limits() {
     assert!(!is_within("crash:A:0.2", &[]));
 }
 
-/// These measurements are listed in `docs/real-servers.md`.
+/// These measurements are listed in `crates/harness/README.md`.
 #[test]
 fn manually_measured_worst_cases_are_within_limits() {
     let kubernetes = "service=kubernetes&workload=leader&lease=15";

@@ -1,6 +1,6 @@
 //! The types that describe a client library in the catalog.
 
-use locksim_model::{ServiceKind, Setup};
+use locksim_model::{ServiceKind, Setup, WorkloadKind};
 
 use super::connection::ConnectionSpec;
 use super::settings::Rule;
@@ -24,6 +24,8 @@ pub struct LibrarySpec {
     pub source_url: &'static str,
     /// The lock service that the library uses.
     pub service: ServiceKind,
+    /// The workloads that the menus offer with it. A URL may name any.
+    pub workloads: &'static [WorkloadKind],
     /// The code that renews the lease, in a run with renewals.
     pub renewer: Renewer,
     /// Whether the library tells the application that it has lost the lock, if it renews that lock.

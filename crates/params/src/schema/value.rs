@@ -13,7 +13,7 @@ use crate::quiz::{Quiz, QuizSubject};
 use crate::quoting::quotable;
 use crate::search_request::SearchRequest;
 use crate::start_times::StartTimes;
-use crate::{Keyword, faults, ranges, typed_number};
+use crate::{Heading, Keyword, Names, faults, ranges, typed_number};
 
 /// The parsed value of a URL parameter.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -39,6 +39,10 @@ pub enum Value {
     Quiz(Option<Quiz>),
     /// A search request, or `None` for the keyword `none`.
     Search(Option<SearchRequest>),
+    /// An author's names.
+    Names(Names),
+    /// An author's heading.
+    Heading(Heading),
 }
 
 impl Value {
@@ -87,6 +91,16 @@ impl Value {
         if let Value::Search(request) = self { Some(request) } else { None }
     }
 
+    /// Returns the names if this is a [`Value::Names`].
+    pub fn names(self) -> Option<Names> {
+        if let Value::Names(names) = self { Some(names) } else { None }
+    }
+
+    /// Returns the heading if this is a [`Value::Heading`].
+    pub fn heading(self) -> Option<Heading> {
+        if let Value::Heading(heading) = self { Some(heading) } else { None }
+    }
+
     /// Returns the on/off state if this is a [`Value::Switch`].
     pub(crate) fn switch(self) -> Option<bool> {
         if let Value::Switch(on) = self { Some(on) } else { None }
@@ -123,9 +137,18 @@ pub enum ValueKind {
     Quiz,
     /// The keyword `search`, optionally followed by a colon and its bounds.
     Search,
+    /// A list of participants with their names.
+    Names,
+    /// A line of text.
+    Heading,
 }
 
 impl ValueKind {
+    /// Returns whether a value is an author's text, which has to be escaped wherever it is written.
+    pub fn is_text(&self) -> bool {
+        matches!(self, ValueKind::Names | ValueKind::Heading)
+    }
+
     /// Parses text that a user typed into a form field. Fullwidth characters and local digits are
     /// accepted, and so is a decimal comma, except in a list.
     ///
@@ -186,6 +209,8 @@ impl ValueKind {
                 }
                 Some(Value::Controls(controls))
             }
+            ValueKind::Names => Names::parse(text).map(Value::Names),
+            ValueKind::Heading => Heading::new(text).map(Value::Heading),
             ValueKind::Quiz => parse_quiz(text).map(Value::Quiz),
             ValueKind::Search if text == NONE_KEYWORD => Some(Value::Search(None)),
             ValueKind::Search => {
@@ -208,6 +233,8 @@ impl ValueKind {
             }
             (_, Value::Starts(starts)) => print_starts(&starts),
             (_, Value::Controls(controls)) => controls.print(),
+            (_, Value::Names(names)) => names.print(),
+            (_, Value::Heading(heading)) => heading.get().unwrap_or_default().into(),
             (_, Value::Quiz(quiz)) => print_quiz(quiz),
             (_, Value::Search(request)) => {
                 request.map_or(NONE_KEYWORD.into(), |request| request.text())
@@ -265,6 +292,8 @@ impl ValueKind {
             | ValueKind::Starts
             | ValueKind::Controls
             | ValueKind::Quiz
+            | ValueKind::Names
+            | ValueKind::Heading
             | ValueKind::Search => return None,
         };
         Some((self.print(bounds.0), self.print(bounds.1)))
@@ -317,6 +346,8 @@ impl ValueKind {
             ValueKind::Search => {
                 "none, or search with any options after a colon (at most 136 characters from a-z, 0-9 and .~:_-)".into()
             }
+            ValueKind::Names => "a list such as A:web-1,B:web-2,service:redis,storage:orders, with up to 24 characters in a name".into(),
+            ValueKind::Heading => "up to 80 characters".into(),
             ValueKind::Quiz => "none, stored, holder or loss, optionally followed by ~ and a time in seconds".into(),
         }
     }

@@ -231,6 +231,8 @@ fn long_value(key: &Key, taken: Option<Value>) -> Value {
             let at = Some(Duration::from_micros(3_599_999_999));
             Value::Quiz(Some(Quiz { subject: QuizSubject::Stored, at }))
         }
+        // An author's own text is never abbreviated.
+        ValueKind::Names | ValueKind::Heading => key.default_value(),
         ValueKind::Search => {
             let text = ["search:", &"a".repeat(SearchRequest::MAX_LEN - 7)].concat();
             key.kind.parse(&text).expect("request fits MAX_LEN")

@@ -1,6 +1,7 @@
 //! Integration tests of the URL parameters, scenarios and library catalog.
 
 mod comparisons;
+mod labels;
 mod library;
 mod page_keys;
 mod presets;

@@ -65,3 +65,24 @@ fn outage_from_the_menu_meets_a_holder_at_work() {
     }
     assert_eq!(run_query("scenario=outage").params().work, Params::default().work);
 }
+
+#[test]
+fn library_stays_until_a_choice_rules_it_out() {
+    let after = |choice| query_after("library=redisson", &[choice]);
+    assert!(after(UserChoice::Workload(WorkloadKind::Cron)).starts_with("library=redisson&"));
+    assert_eq!(after(UserChoice::Service(ServiceKind::Redis)), "library=redisson");
+    assert!(!after(UserChoice::Workload(WorkloadKind::Leader)).contains("library"));
+    assert!(!after(UserChoice::Service(ServiceKind::Etcd)).contains("library"));
+    assert_eq!(after(UserChoice::Library(None)), "service=redis");
+}
+
+#[test]
+fn each_library_can_be_chosen_and_brings_its_defaults() {
+    for library in LibrarySpec::all() {
+        let chosen = query_after("", &[UserChoice::Library(Some(library.id))]);
+        let params = Query::parse(&chosen).0.params;
+        let defaults = library.id.default_params();
+        assert_eq!((params.library, params.lease), (defaults.library, defaults.lease), "{chosen}");
+        assert!(library.workloads.contains(&params.workload), "{chosen}");
+    }
+}

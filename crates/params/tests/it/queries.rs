@@ -176,7 +176,7 @@ proptest! {
     ) {
         let (present, impossible, exercise) = (quiz.is_some(), search.is_some(), (time.as_micros() % 100) as u8);
         let library = LibraryId::ALL.iter().copied().find(|it| switch && it.spec().service == given.service);
-        let view = ViewOptions { theme, time, controls, explanation: switch, state: switch, quiz, search, compare: None, map: present, client_view: switch, present, exercise, impossible };
+        let view = ViewOptions { theme, time, controls, explanation: switch, state: switch, quiz, search, compare: None, map: present, client_view: switch, present, exercise, impossible, ..Query::default().view };
         let given = Params { library, ..given };
         let query = Query { params: given, view };
         let (reparsed, notices) = Query::parse(&query.print());
@@ -365,5 +365,21 @@ fn docs_mention_every_fault_kind() {
             locksim_params::faults::example(*kind).split_once(':').expect("example has a target");
         assert!(url_docs.contains(&format!("`{keyword}:")), "docs/links.md lacks {keyword}");
         assert!(cli_docs.contains(kind.keyword()), "docs/command-line.md lacks {}", kind.keyword());
+    }
+}
+
+#[test]
+fn field_accepts_units_in_words() {
+    let kind = &locksim_params::schema::LEASE.kind;
+    for (typed, short) in [
+        ("90 seconds", "90"),
+        ("1 second", "1"),
+        ("90 secs", "90"),
+        ("2 mins", "2m"),
+        ("1 hour 30 minutes", "90m"),
+        ("1500 milliseconds", "1.5"),
+        ("1,5 days", "36h"),
+    ] {
+        assert_eq!(kind.parse_user_input(typed).ok(), kind.parse(short), "{typed}");
     }
 }

@@ -55,6 +55,7 @@ const V1_URLS: &[&str] = &[
     "exercise=7&service=redis&scenario=normal&impossible=on",
     "controls=storage&explanation=off",
     "state=on",
+    "names=A:billing-1,storage:invoices&heading=Invoice+4711",
     "library=client-go",
     "library=shedlock",
     "library=redisson",

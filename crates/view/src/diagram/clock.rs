@@ -10,6 +10,9 @@ const CHARACTER_MS: f64 = 60.0;
 /// The reading time of the shortest caption, in milliseconds.
 const MIN_READING_MS: f64 = 1_500.0;
 
+/// The time that a reader gets to look at the picture of a step or a new concept, in milliseconds.
+pub(super) const LOOKING_MS: f64 = 1_000.0;
+
 /// Returns how long `caption` takes to read, in milliseconds.
 pub fn reading_ms(caption: &str) -> f64 {
     (CHARACTER_MS * caption.chars().count() as f64).max(MIN_READING_MS)
@@ -51,10 +54,11 @@ impl PlaybackClock {
         PlaybackClock { stills, time_ms, positions_ms, is_first_frame: true, introduction_ms: 0.0 }
     }
 
-    /// Returns the clock that first stands still until `introduction` has been read.
+    /// Returns the clock that first stands still until `introduction` has been read, and its
+    /// picture looked at.
     #[must_use]
     pub fn with_introduction(self, introduction: &str) -> PlaybackClock {
-        PlaybackClock { introduction_ms: reading_ms(introduction), ..self }
+        PlaybackClock { introduction_ms: reading_ms(introduction) + LOOKING_MS, ..self }
     }
 
     /// Returns whether an introduction has yet to be read.

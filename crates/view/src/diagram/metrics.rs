@@ -31,6 +31,19 @@ pub fn text_width(text: &str, size: i32, is_bold: bool) -> f64 {
     f64::from((hundredths * size + 99) / 100)
 }
 
+/// Returns `text` with as much of its middle left out as it takes to fit into `width` pixels. Similar
+/// names usually differ at their end.
+pub fn shorten(text: &str, size: i32, width: f64) -> String {
+    let mut letters: Vec<char> = text.chars().collect();
+    let mut line = String::from(text);
+    while text_width(&line, size, false) > width && !letters.is_empty() {
+        letters.remove(letters.len() / 2);
+        let (start, end) = letters.split_at(letters.len().div_ceil(2));
+        line = start.iter().chain(&['…']).chain(end).collect();
+    }
+    line
+}
+
 /// Breaks `text` into lines that fit into `width` pixels. A word that is wider than a line is split.
 pub fn wrap(text: &str, size: i32, is_bold: bool, width: f64) -> Vec<String> {
     let fits = |line: &str, more: &str| text_width(&[line, more].concat(), size, is_bold) <= width;
@@ -60,6 +73,12 @@ mod tests {
         assert_eq!(text_width("", 12, false), 0.0);
         // At 100 px, this text is 1458 px wide in DejaVu Sans and 1278 px wide in Arial.
         assert_eq!(text_width("believes, but its lease is over", 100, false), 1474.0);
+    }
+
+    #[test]
+    fn shortened_text_keeps_both_ends() {
+        assert_eq!(shorten("billing-1", 10, 100.0), "billing-1");
+        assert_eq!(shorten("一二三四五六七", 10, 50.0), "一二…六七");
     }
 
     #[test]

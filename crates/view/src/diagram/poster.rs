@@ -140,10 +140,19 @@ struct TextColumn {
 }
 
 impl TextColumn {
-    /// Creates a column that starts with the run's summary.
+    /// Creates a column that starts with the run's heading and summary.
     fn with_summary(scene: &Scene) -> TextColumn {
         let mut column = TextColumn { y: MARGIN + 12.0, shapes: Vec::new() };
-        column.write_wrapped(&run_summary(&scene.run), 17, true, ColorRole::Foreground);
+        let heading = scene.heading.get();
+        if let Some(heading) = heading {
+            column.write_wrapped(heading, 22, true, ColorRole::Foreground);
+        }
+        column.write_wrapped(
+            &run_summary(&scene.run),
+            17,
+            heading.is_none(),
+            ColorRole::Foreground,
+        );
         column
     }
 

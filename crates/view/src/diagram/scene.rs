@@ -7,7 +7,7 @@ use locksim_analysis::run::Interval;
 use locksim_analysis::{Run, explain, explain_within};
 use locksim_model::engine::StepBudget;
 use locksim_model::{Duration, Time};
-use locksim_params::{Params, Query, Quiz, Resolved, ResolvedQuery};
+use locksim_params::{Heading, Names, Params, Query, Quiz, Resolved, ResolvedQuery};
 
 use serde::{Deserialize, Serialize};
 
@@ -20,7 +20,7 @@ use super::timeline::{
     handles, has_same_client_behavior,
 };
 use crate::text::comparison::{both_titles, comparison_title};
-use crate::text::{Verdict, client_view_verdict, verdict};
+use crate::text::{Verdict, client_view_verdict, describe_names, verdict};
 
 /// The maximum number of steps that [`quick_verdict`] simulates to explain a run. These simulations
 /// record no events.
@@ -41,6 +41,10 @@ pub struct Scene {
     pub compared: Option<ComparedRun>,
     /// Where the scene is displayed.
     pub placement: Placement,
+    /// The author's names for the lanes and the cards.
+    pub names: Names,
+    /// The author's heading.
+    pub heading: Heading,
     has_state_view: bool,
 }
 
@@ -57,6 +61,10 @@ pub struct SceneSpec {
     pub has_explanation: bool,
     /// Whether a figure has the state view, whose cards need the height of the page's diagram.
     pub has_state_view: bool,
+    /// The author's names for the lanes and the cards.
+    pub names: Names,
+    /// The author's heading.
+    pub heading: Heading,
 }
 
 impl SceneSpec {
@@ -71,6 +79,8 @@ impl SceneSpec {
             is_client_view,
             has_explanation: query.view.explanation,
             has_state_view: query.view.state && !query.view.present,
+            names: query.view.names,
+            heading: query.view.heading,
         }
     }
 
@@ -131,8 +141,8 @@ pub enum Placement {
     Sidebar,
 }
 
-/// Whether a diagram marks the steps of the explanation. It should only if their sentences are
-/// beside it.
+/// Whether a diagram marks the steps of the explanation. It should only if the reader can get
+/// at their sentences.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Markers {
     /// No step has a marker.
@@ -141,6 +151,8 @@ pub enum Markers {
     Shown,
     /// Every step has a marker, and that of the step with this number stands out.
     Highlighting(usize),
+    /// As [`Markers::Highlighting`], and the step's sentence takes the place of the headline.
+    Explaining(usize),
 }
 
 /// Options for drawing a scene.
@@ -232,6 +244,8 @@ impl Scene {
             verdict,
             compared,
             placement,
+            names: spec.names,
+            heading: spec.heading,
             has_state_view: spec.has_state_view,
         }
     }
@@ -269,10 +283,10 @@ impl Scene {
         }
     }
 
-    fn draw_options(&self, width: f64) -> DrawOptions<'static> {
+    fn draw_options(&self, width: f64) -> DrawOptions<'_> {
         let layout = self.layout(width);
         let raises_axis = layout == Layout::Phone && self.placement != Placement::Embedded;
-        DrawOptions { raises_axis, ..DrawOptions::new(width, layout) }
+        DrawOptions { raises_axis, names: Some(&self.names), ..DrawOptions::new(width, layout) }
     }
 
     /// Returns the time axis to use when no handle is being dragged.
@@ -318,7 +332,7 @@ impl Scene {
             headline: self.compared.as_ref().map(|_| &self.verdict),
             steps: if options.markers == Markers::Hidden { &[] } else { &self.verdict.steps },
             highlighted_step: match options.markers {
-                Markers::Highlighting(number) => Some(number),
+                Markers::Highlighting(number) | Markers::Explaining(number) => Some(number),
                 Markers::Hidden | Markers::Shown => None,
             },
             has_drag_hint: options.has_drag_hint,
@@ -394,7 +408,11 @@ impl Scene {
             Some(other) => both_titles(&self.verdict, &other.verdict),
             None => self.title(),
         };
-        format!("Timeline. {} {outcome}", captions.join(" "))
+        format!(
+            "Timeline. {}{} {outcome}",
+            describe_names(&self.names, self.run.setup()),
+            captions.join(" ")
+        )
     }
 
     /// Returns the tone of [`Scene::title`]. That of a comparison is neutral.

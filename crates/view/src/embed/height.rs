@@ -36,6 +36,7 @@ const STATE_CONTROLS: usize = 88;
 /// The height of a row of buttons, with its margin.
 const BUTTON_ROW: usize = 52;
 
+const HEADING: TextStyle = TextStyle::bold(20, 26);
 const SMALL_TEXT: TextStyle = TextStyle::regular(14, 19);
 const STEP_TEXT: TextStyle = TextStyle::regular(14, 18);
 const BODY_TEXT: TextStyle = TextStyle::regular(16, 24);
@@ -89,6 +90,7 @@ impl Figure<'_> {
     fn height(&self) -> usize {
         let diagram = self.scene.static_diagram(self.width).height.ceil() as usize;
         SPACING
+            + HEADING.height(self.query.view.heading.get().unwrap_or_default(), self.width)
             + self.sentence()
             + self.settings()
             + diagram

@@ -33,7 +33,7 @@ pub struct EmbedOptions {
     pub has_state_view: bool,
     /// Whether to add fencing tokens to the run's reads.
     pub fences_reads: bool,
-    /// The figure title. If it is empty, the title is derived from the run.
+    /// The figure title. If it is empty, the title is the heading, or is derived from the run.
     pub title: String,
 }
 
@@ -146,12 +146,15 @@ impl EmbedOptions {
         Query { params, view }.resolve()
     }
 
-    /// Returns the custom title, or else one that tells the figure apart from others in a post. It
+    /// Returns the custom title or the heading, or else a title that tells the figure apart from others in a post. It
     /// never reveals the outcome.
     pub fn figure_title(&self, run: &Query) -> String {
         let custom = self.title.split_whitespace().collect::<Vec<&str>>().join(" ");
         if !custom.is_empty() {
             return custom;
+        }
+        if let Some(heading) = run.view.heading.get() {
+            return heading.into();
         }
         let query = self.query(run);
         let run = query.run();

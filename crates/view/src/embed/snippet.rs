@@ -1,6 +1,8 @@
 //! Generates the embed snippet for each platform.
 
-use locksim_params::Query;
+use std::borrow::Cow;
+
+use locksim_params::{KEYS, Query};
 
 use super::escape;
 use super::height::figure_height;
@@ -77,17 +79,25 @@ fn fill_template(template: &str, site: &str, run: &Query, options: &EmbedOptions
     let query = options.query(run);
     let title = options.figure_title(run);
     let printed = query.print();
-    // A printed query contains no characters that need escaping.
-    let keys = printed.split('&').filter_map(|pair| pair.split_once('='));
-    let attributes: String = keys.map(|(name, value)| format!(" {name}=\"{value}\"")).collect();
+    let attributes_with = |quote: fn(&str) -> String| -> String {
+        let attribute = |(name, value): (Cow<str>, Cow<str>)| {
+            // Only an author's text has characters that need escaping.
+            let is_text = KEYS.iter().any(|key| key.name == name && key.kind.is_text());
+            format!(" {name}={}", if is_text { quote(&value) } else { format!("\"{value}\"") })
+        };
+        form_urlencoded::parse(printed.as_bytes()).map(attribute).collect()
+    };
+    let attributes = attributes_with(|text| format!("\"{}\"", escape::text(text)));
     let part = |part: &str| match part {
         "url" => escape::attribute(&figure_url(site, &query)),
-        "animation" => export::file_name(query.run(), "gif"),
+        "animation" => export::file_name(&query, "gif"),
         // Without a title, the element takes the text of its link.
         "attributes" if options.title.trim().is_empty() => attributes.clone(),
         "attributes" => format!("{attributes} title=\"{}\"", escape::text(&title)),
         "height" => figure_height(&query).to_string(),
-        "parameters" => format!("{attributes} title={}", escape::shortcode(&title)),
+        "parameters" => {
+            format!("{} title={}", attributes_with(escape::shortcode), escape::shortcode(&title))
+        }
         "diagram" => diagram::svg_file(
             &diagram::titled_diagram(&Scene::of(&query, Placement::Embedded), &query),
             Theme::Light,

@@ -3,6 +3,7 @@
 use locksim_analysis::{Run, explain};
 use locksim_params::ResolvedQuery;
 
+use super::preface;
 use super::settings::settings;
 use crate::text::{log_text, verdict};
 
@@ -12,5 +13,5 @@ pub fn log(query: &ResolvedQuery, href: &str) -> String {
     let settings: String =
         settings(query.run()).iter().map(|setting| format!("{setting}\n")).collect();
     let verdict = verdict(&run, &explain(&run));
-    format!("{href}\n\n{settings}\n{verdict}\n{}", log_text(&run))
+    format!("{}{href}\n\n{settings}\n{verdict}\n{}", preface(query), log_text(&run))
 }

@@ -15,23 +15,26 @@ pub use animation::Gif;
 pub use import::{MAX_FILE_SIZE, check_file_size, import_json};
 pub use json::json;
 use locksim_model::StorageCheckKind;
-use locksim_params::{Keyword, Params, Query, Resolved, ViewOptions};
+use locksim_params::{Keyword, Params, Query, ResolvedQuery};
 pub use log::log;
 #[cfg(not(target_arch = "wasm32"))]
-pub use raster::rasterize;
+pub use raster::{missing_glyphs, rasterize};
 pub use settings::{Setting, settings};
+
+use crate::text::describe_names;
 
 /// Returns the URL that shows `query`, given the current URL `page`. The result opens the full page
 /// rather than an embedded figure.
 pub fn page_url(page: &str, query: &Query) -> String {
     let page = page.split(['?', '#']).next().unwrap_or_default();
-    let view = ViewOptions { quiz: None, ..query.view.for_full_page() };
-    let printed = Query { view, ..*query }.print();
+    let printed = Query { view: query.view.for_full_page(), ..*query }.print();
     if printed.is_empty() { page.into() } else { format!("{page}?{printed}") }
 }
 
-/// Returns a file name that identifies the run, such as `lock-etcd-pause.svg`.
-pub fn file_name(run: &Resolved, extension: &str) -> String {
+/// Returns a file name that identifies the run, such as `lock-etcd-pause.svg`. A heading takes
+/// the place of `lock`.
+pub fn file_name(query: &ResolvedQuery, extension: &str) -> String {
+    let run = query.run();
     let params = *run.params();
     let service = params.service.keyword();
     let scenario = params.scenario.keyword();
@@ -56,5 +59,22 @@ pub fn file_name(run: &Resolved, extension: &str) -> String {
         .bytes()
         .fold(0_u32, |hash, byte| hash.wrapping_mul(31).wrapping_add(byte.into()));
     let suffix = if params == baseline { String::new() } else { format!("-{hash:08x}") };
-    format!("lock-{service}-{scenario}{storage}{suffix}.{extension}")
+    let subject = query.view.heading.get().and_then(slug).unwrap_or("lock".into());
+    format!("{subject}-{service}-{scenario}{storage}{suffix}.{extension}")
+}
+
+/// Returns the first words of a heading, joined by hyphens, if it has any.
+fn slug(heading: &str) -> Option<String> {
+    const MAX_LEN: usize = 40;
+    let start: String = heading.chars().take(MAX_LEN).collect();
+    let words = start.split(|letter: char| !letter.is_alphanumeric());
+    let words: Vec<&str> = words.filter(|word| !word.is_empty()).collect();
+    if words.is_empty() { None } else { Some(words.join("-").to_ascii_lowercase()) }
+}
+
+/// Returns the lines with the author's heading and names that start an export as text.
+pub fn preface(query: &ResolvedQuery) -> String {
+    let names = describe_names(&query.view.names, query.run().setup());
+    let lines = [query.view.heading.get().unwrap_or_default(), names.trim_end()];
+    lines.into_iter().filter(|line| !line.is_empty()).flat_map(|line| [line, "\n"]).collect()
 }

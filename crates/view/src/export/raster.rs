@@ -1,8 +1,11 @@
 //! Rasterizes diagrams without a browser.
 
+use std::collections::BTreeSet;
+
 use resvg::tiny_skia::{Pixmap, Transform};
 use resvg::usvg::fontdb::Database;
 use resvg::usvg::{FontdbResolver, Options, Resolvers, Tree};
+use skrifa::{FontRef, MetadataProvider as _};
 
 /// Rasterizes an SVG using bundled fonts, so that the output is identical on every machine.
 ///
@@ -23,4 +26,13 @@ pub fn rasterize(svg: &str, (width, height): (u32, u32)) -> Pixmap {
     let scale = Transform::from_scale(scale_x, height as f32 / tree.size().height());
     resvg::render(&tree, scale, &mut pixels.as_mut());
     pixels
+}
+
+/// Returns the characters of `text` that the bundled fonts cannot draw, each once.
+pub fn missing_glyphs(text: &str) -> String {
+    let fonts = [dejavu::sans::regular(), dejavu::sans::bold()].map(FontRef::new);
+    let is_missing =
+        |letter: &char| fonts.iter().flatten().any(|font| font.charmap().map(*letter).is_none());
+    let missing: BTreeSet<char> = text.chars().filter(is_missing).collect();
+    missing.into_iter().collect()
 }

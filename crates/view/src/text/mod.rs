@@ -16,6 +16,7 @@ pub(crate) mod live;
 mod log;
 pub mod map;
 mod names;
+mod participants;
 mod phrases;
 mod precision;
 pub mod quiz;
@@ -40,6 +41,7 @@ pub use names::{
     property_clause, receiver_name, renewal_description, scenario_name, server_name, service_name,
     storage_check_name, storage_check_short_name, unsupported_reason, workload_name,
 };
+pub use participants::{describe_names, participants};
 pub use phrases::{
     describe_lines, format_approx, format_duration, format_times, join_possessives,
     never_acquires_clause, spell_number, storage_check_clause, token_or_version,

@@ -48,7 +48,15 @@ pub fn format_value(key: &Key, run: &Resolved) -> String {
             run.setup().client_ids().map(start).collect::<Vec<String>>().join(", ")
         }
         (key, Value::Keyword(keyword)) => choice_label(key, keyword).into(),
-        (_, Value::Number(_) | Value::Controls(_) | Value::Quiz(_) | Value::Search(_)) => printed,
+        (
+            _,
+            Value::Number(_)
+            | Value::Controls(_)
+            | Value::Quiz(_)
+            | Value::Search(_)
+            | Value::Names(_)
+            | Value::Heading(_),
+        ) => printed,
     }
 }
 

@@ -31,7 +31,7 @@ fn page_url_opens_full_page_and_keeps_playback_position() {
 
 #[test]
 fn file_name_identifies_run() {
-    let name = |query| file_name(parse_query(query).run(), "svg");
+    let name = |query| file_name(&parse_query(query), "svg");
     assert_eq!(name(""), "lock-etcd-pause.svg");
     assert_eq!(name("storage=fencing"), "lock-etcd-pause-fencing.svg");
     assert!(name(REDLOCK).starts_with("lock-redlock-clock-jump-"));
@@ -157,4 +157,9 @@ fn exported_diagram_includes_summary() {
         Theme::Light,
     );
     assert!(svg.contains("With etcd, A pauses for 8"));
+}
+
+#[test]
+fn link_keeps_an_open_question() {
+    assert_eq!(page_url(&parse_query("quiz=loss")), "https://your.host/locks/?quiz=loss");
 }

@@ -5,6 +5,7 @@ mod course;
 mod diagram;
 mod embedding;
 mod exports;
+mod labels;
 mod live;
 mod pace;
 mod player;

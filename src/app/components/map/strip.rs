@@ -4,7 +4,7 @@ use leptos::prelude::*;
 use locksim_analysis::failure_map::{DataOutcome, FailureMap, FaultSite};
 use locksim_model::{Duration, Fault};
 use locksim_params::schema;
-use locksim_view::diagram::map::{Segment, Selection, StripLabel, StripLayout};
+use locksim_view::diagram::map::{LABEL_FONT_SIZE, Segment, Selection, StripLabel, StripLayout};
 use locksim_view::diagram::{Placement, Story};
 use locksim_view::text::map::{describe_point, describe_strip, site_name};
 use web_sys::{KeyboardEvent, PointerEvent};
@@ -111,7 +111,11 @@ pub fn StripSlider(
     };
 
     let width = RwSignal::new(0.0);
-    browser::track_size(element, move |strip| width.set(strip.client_width().max(1).into()));
+    browser::track_size(element, move |strip| {
+        // The labels are laid out at their usual size, but a slide has larger ones.
+        let enlargement = browser::diagram_scale(strip) * 16.0 / f64::from(LABEL_FONT_SIZE);
+        width.set(f64::from(strip.client_width().max(1)) / enlargement);
+    });
     let text =
         move |describe: &dyn Fn(&StripLayout) -> String| layout.read().as_ref().map(describe);
     let axis_end = move || map.get().map(|map| map.axis_end).unwrap_or_default();

@@ -2,7 +2,9 @@
 
 use leptos::either::{Either, EitherOf3};
 use leptos::prelude::*;
-use locksim_params::{CONNECTION_KEYS, Key, ValueKind, changed_options, options, schema};
+use locksim_params::library::LibraryId;
+use locksim_params::presets::UserChoice;
+use locksim_params::{CONNECTION_KEYS, Key, Keyword, ValueKind, changed_options, options, schema};
 use locksim_view::diagram::Placement;
 use locksim_view::embed::inline_settings;
 use locksim_view::text::{renewal_description, service_name, settings};
@@ -52,6 +54,7 @@ pub fn Options() -> impl IntoView {
     };
     let service = Signal::derive(move || service_name(url.query().params.service));
     view! {
+        {(url.place() == Placement::Page).then(LibraryMenu)}
         <div class="opts">
             {GROUPS.map(|(name, keys)| group(Signal::stored(name), keys.into()))}
             {group(service, options().filter(|key| !is_grouped(key)).collect())}
@@ -64,6 +67,30 @@ pub fn Options() -> impl IntoView {
                 <span><a href=move || url.checker_url()>"Check these settings"</a> " against your own work duration, pause tolerance and failover time."</span>
             })}
         </p>
+    }
+}
+
+/// The menu of client libraries, each of which brings its service and its defaults.
+#[component]
+fn LibraryMenu() -> impl IntoView {
+    let url = use_url();
+    let navigator = use_navigator();
+
+    let chosen = move || url.run().params().library.map_or("", LibraryId::keyword);
+    let choose = move |keyword: String| {
+        navigator.pick(Change::Step, UserChoice::Library(LibraryId::from_keyword(&keyword)));
+    };
+    let libraries = LibraryId::ALL.iter().map(|library| (library.keyword(), library.spec().name));
+    let option = move |(keyword, name): (&'static str, &'static str)| {
+        view! { <option value=keyword selected=move || chosen() == keyword>{name}</option> }
+    };
+    view! {
+        <label class="opt">
+            <span>"Client library"</span>
+            <select prop:value=chosen on:change:target=move |event| choose(event.target().value())>
+                {[("", "none")].into_iter().chain(libraries).map(option).collect_view()}
+            </select>
+        </label>
     }
 }
 

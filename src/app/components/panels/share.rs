@@ -2,9 +2,11 @@
 
 pub mod embed;
 mod gif;
+mod labels;
 
 use embed::{Embed, SingleFile};
 use gif::GifExport;
+use labels::LabelFields;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use locksim_model::{Duration, Time};
@@ -119,7 +121,7 @@ fn Exports(choices: RwSignal<EmbedOptions>) -> impl IntoView {
             spawn_local(async move {
                 let scene = run.scene_untracked();
                 let query = url.query_untracked();
-                let name = export::file_name(query.run(), extension);
+                let name = export::file_name(&query, extension);
                 report(match format.export(&scene, &query, &run_url).await {
                     Ok(blob) => download(&name, &blob),
                     Err(error) => error.into(),
@@ -139,6 +141,7 @@ fn Exports(choices: RwSignal<EmbedOptions>) -> impl IntoView {
             <CopyButton label="Copy link" text=Signal::derive(run_url) />
         </p>
         <For each=embedded_run key=Resolved::print children=move |_| view! { <Embed shown choices /> } />
+        {is_page.then(LabelFields)}
         <h3>"Download"</h3>
         <div class="downloads" role="group" aria-label="Download" inert=move || run.is_pending()>
             <GifExport status />

@@ -2,6 +2,7 @@
 
 mod canvas;
 mod handles;
+mod markers;
 mod scrubber;
 
 use canvas::Canvas;
@@ -9,6 +10,8 @@ use handles::Handle;
 use leptos::either::Either;
 use leptos::prelude::*;
 use locksim_view::diagram::{HandleKind, KeyframeKind, Lane};
+use markers::MarkerButtons;
+pub use markers::MarkerStep;
 use scrubber::Scrubber;
 
 use crate::app::browser;
@@ -63,7 +66,8 @@ pub fn Timeline() -> impl IntoView {
     view! {
         <div class=class aria-busy=aria_busy node_ref=container>
             {if cfg!(not(feature = "ssr")) {
-                Either::Left(view! { <Canvas zoom /> })
+                // The handles come later, and so take precedence over a marker.
+                Either::Left(view! { <Canvas zoom /><MarkerButtons /> })
             } else {
                 Either::Right(prerendered())
             }}

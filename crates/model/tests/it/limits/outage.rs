@@ -18,7 +18,7 @@ fn outage_tolerance_is_limited_by_a_deadline_that_starts_when_the_connection_clo
     assert!(limit.is_within(millis(2_600)), "{limit}");
 }
 
-// The table in `docs/real-servers.md` has the same figures, and the times of Patroni's own code.
+// The table in `crates/harness/README.md` has the same figures, and the times of Patroni's own code.
 #[test]
 fn outage_tolerance_of_patroni_ends_at_its_last_attempt() {
     for (retry_timeout, expected) in [(3, 500), (5, 2_000), (10, 6_500), (30, 25_500)] {

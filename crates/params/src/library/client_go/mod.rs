@@ -7,7 +7,7 @@ pub(super) mod caveats;
 pub(super) mod syntax;
 
 use locksim_model::protocol::{ClientConnection, RequestTimeout, Transport};
-use locksim_model::{AbortPolicy, Duration, ServiceKind, Setup};
+use locksim_model::{AbortPolicy, Duration, ServiceKind, Setup, WorkloadKind};
 
 use super::settings::{Relation, Rule, abort_on};
 use super::{
@@ -104,6 +104,7 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     version: "0.37.2",
     source_url: "https://github.com/kubernetes/client-go/tree/master/tools/leaderelection",
     service: ServiceKind::Kubernetes,
+    workloads: &[WorkloadKind::Leader],
     renewer: Renewer::Library,
     reports_loss: true,
     releases_at_shutdown: false,

@@ -14,7 +14,9 @@ pub(super) mod syntax;
 use locksim_model::protocol::{
     ClientConnection, ClientRules, ReconnectBackoff, SessionClientRules, Transport,
 };
-use locksim_model::{AbortPolicy, ClientSetup, Duration, Service, ServiceKind, Setup};
+use locksim_model::{
+    AbortPolicy, ClientSetup, Duration, Service, ServiceKind, Setup, WorkloadKind,
+};
 
 use super::settings::abort_on;
 use super::{
@@ -106,6 +108,7 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     version: "5.9.0",
     source_url: "https://github.com/apache/curator",
     service: ServiceKind::ZooKeeper,
+    workloads: &[WorkloadKind::Update, WorkloadKind::Leader],
     renewer: Renewer::Library,
     reports_loss: true,
     releases_at_shutdown: false,

@@ -17,7 +17,7 @@ use locksim_model::protocol::{
     ReleaseTimeout, SessionClientRules, Transport,
 };
 use locksim_model::service::Etcd;
-use locksim_model::{AbortPolicy, Duration, Service, ServiceKind, Setup};
+use locksim_model::{AbortPolicy, Duration, Service, ServiceKind, Setup, WorkloadKind};
 
 use super::settings::abort_on;
 use super::{
@@ -108,6 +108,7 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     version: "3.7.4",
     source_url: "https://github.com/etcd-io/etcd/tree/main/client/v3/concurrency",
     service: ServiceKind::Etcd,
+    workloads: &[WorkloadKind::Update, WorkloadKind::Leader],
     renewer: Renewer::Library,
     reports_loss: true,
     releases_at_shutdown: false,

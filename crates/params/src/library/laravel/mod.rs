@@ -11,7 +11,7 @@ pub(super) mod syntax;
 use locksim_model::protocol::{
     CleanupPolicy, ClientConnection, ClientRules, KeyClientRules, Transport,
 };
-use locksim_model::{Duration, Service, ServiceKind, Setup};
+use locksim_model::{Duration, Service, ServiceKind, Setup, WorkloadKind};
 
 use super::{
     ConnectionSpec, Field, LibraryGuide, LibraryId, LibraryNote, LibrarySpec, NoteTopic, Remedy,
@@ -68,6 +68,7 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     version: "13",
     source_url: "https://github.com/laravel/framework/tree/13.x/src/Illuminate/Console/Scheduling",
     service: ServiceKind::Redis,
+    workloads: &[WorkloadKind::Cron],
     renewer: Renewer::Application,
     reports_loss: false,
     releases_at_shutdown: true,

@@ -17,7 +17,7 @@ use locksim_model::protocol::{
     BackoffJitter, CleanupPolicy, ClientConnection, ClientRules, ExponentialBackoff,
     KeyClientRules, ReconnectBackoff, RenewalRetry, RequestTimeout, Transport,
 };
-use locksim_model::{AbortPolicy, Duration, Service, ServiceKind, Setup};
+use locksim_model::{AbortPolicy, Duration, Service, ServiceKind, Setup, WorkloadKind};
 
 use super::settings::{Relation, Rule, abort_on};
 use super::{
@@ -199,6 +199,7 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     version: "5.0.0-beta.2",
     source_url: "https://github.com/mike-marcacci/node-redlock",
     service: ServiceKind::Redlock,
+    workloads: &[WorkloadKind::Update, WorkloadKind::Cron],
     renewer: Renewer::Library,
     reports_loss: true,
     releases_at_shutdown: false,

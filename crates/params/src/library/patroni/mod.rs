@@ -20,7 +20,7 @@ pub(super) mod syntax;
 use locksim_model::protocol::{
     ClientConnection, ClientRules, ReleaseTimeout, RequestTimeout, SessionClientRules, Transport,
 };
-use locksim_model::{AbortPolicy, Duration, ServiceKind, Setup};
+use locksim_model::{AbortPolicy, Duration, ServiceKind, Setup, WorkloadKind};
 
 use super::settings::{Relation, Rule, abort_on};
 use super::{
@@ -153,6 +153,7 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     version: "4.1.5",
     source_url: "https://github.com/patroni/patroni",
     service: ServiceKind::Etcd,
+    workloads: &[WorkloadKind::Leader],
     renewer: Renewer::Library,
     reports_loss: true,
     releases_at_shutdown: true,

@@ -13,7 +13,9 @@ use locksim_model::protocol::{
     BackoffJitter, CleanupPolicy, ClientConnection, ClientRules, ExponentialBackoff,
     KeyClientRules, RequestErrorPolicy, RequestTimeout, Resends, Transport,
 };
-use locksim_model::{AbortPolicy, ClientId, Duration, RenewalPolicy, Service, ServiceKind, Setup};
+use locksim_model::{
+    AbortPolicy, ClientId, Duration, RenewalPolicy, Service, ServiceKind, Setup, WorkloadKind,
+};
 
 use super::{
     ConnectionProfile, ConnectionSpec, ExampleClient, Field, FieldCondition, Language,
@@ -138,6 +140,7 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     version: "8.2.1",
     source_url: "https://github.com/redis/redis-py/blob/master/redis/lock.py",
     service: ServiceKind::Redis,
+    workloads: &[WorkloadKind::Update, WorkloadKind::Cron],
     renewer: Renewer::Application,
     reports_loss: false,
     releases_at_shutdown: false,

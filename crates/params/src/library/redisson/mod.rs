@@ -16,7 +16,7 @@ use locksim_model::protocol::{
     CleanupPolicy, ClientConnection, ClientRules, KeyClientRules, ReconnectBackoff, RenewalRetry,
     RequestErrorPolicy, RequestTimeout, Transport,
 };
-use locksim_model::{Duration, ServiceKind, Setup};
+use locksim_model::{Duration, ServiceKind, Setup, WorkloadKind};
 
 use super::{
     ConnectionProfile, ConnectionSpec, ExampleClient, Field, FieldCondition, Language,
@@ -130,6 +130,7 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     version: "4.8.0",
     source_url: "https://github.com/redisson/redisson",
     service: ServiceKind::Redis,
+    workloads: &[WorkloadKind::Update, WorkloadKind::Cron],
     renewer: Renewer::Library,
     reports_loss: false,
     releases_at_shutdown: false,

@@ -11,7 +11,7 @@ use locksim_model::protocol::{
     CleanupPolicy, ClientConnection, ClientRules, ExponentialBackoff, KeyClientRules,
     ReconnectBackoff, RenewalRetry, RequestTimeout, Resends, Transport,
 };
-use locksim_model::{Duration, Service, ServiceKind, Setup};
+use locksim_model::{Duration, Service, ServiceKind, Setup, WorkloadKind};
 
 use super::{
     ConnectionProfile, ConnectionSpec, ExampleClient, Field, FieldCondition, Language,
@@ -121,6 +121,7 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     version: "4.18.1",
     source_url: "https://github.com/go-redsync/redsync",
     service: ServiceKind::Redlock,
+    workloads: &[WorkloadKind::Update, WorkloadKind::Cron],
     renewer: Renewer::Application,
     reports_loss: false,
     releases_at_shutdown: false,

@@ -12,7 +12,7 @@ pub(super) mod syntax;
 use locksim_model::protocol::{
     ClientConnection, ClientRules, KeyClientRules, RenewalRetry, RequestTimeout, Transport,
 };
-use locksim_model::{Duration, Service, ServiceKind, Setup, Workload};
+use locksim_model::{Duration, Service, ServiceKind, Setup, Workload, WorkloadKind};
 
 use super::settings::{Relation, Rule};
 use super::{
@@ -106,6 +106,7 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     version: "7.10.1",
     source_url: "https://github.com/lukas-krecan/ShedLock",
     service: ServiceKind::ShedLock,
+    workloads: &[WorkloadKind::Cron],
     renewer: Renewer::Component("KeepAliveLockProvider"),
     reports_loss: false,
     releases_at_shutdown: false,

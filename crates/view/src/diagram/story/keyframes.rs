@@ -200,6 +200,8 @@ fn classify_grant(keyframe: Keyframe, client: ClientId, grant: Grant, setup: &Se
             Importance::Normal
         },
         follows_lock_loss: matches!(handover, Handover::Lost { .. }),
+        // The first grant introduces the majority.
+        needs_look: handover == Handover::FirstGrant && setup.servers() > 1,
         ..keyframe.with_normal_importance(KeyframeKind::Grant)
     }
 }
@@ -276,7 +278,7 @@ impl Keyframe {
             message: None,
             importance: Importance::Normal,
             follows_lock_loss: false,
-            is_step: false,
+            needs_look: false,
             start_ms: 0.0,
             advance_ms: 0.0,
             flight_ms: 0.0,

@@ -17,7 +17,7 @@ use locksim_model::{ClientId, Time};
 use locksim_params::QuizSubject;
 
 use super::axis::TimeAxis;
-use super::clock::{PlaybackClock, Still, reading_ms};
+use super::clock::{LOOKING_MS, PlaybackClock, Still, reading_ms};
 use super::geometry::Within as _;
 use crate::text::VerdictStep;
 
@@ -47,8 +47,9 @@ pub struct Keyframe {
     importance: Importance,
     /// Whether a client acquires the lock because the previous holder lost it.
     follows_lock_loss: bool,
-    /// Whether it shows a numbered step of the verdict.
-    is_step: bool,
+    /// Whether it shows a numbered step of the verdict or introduces a concept, so that its picture
+    /// has to be looked at.
+    needs_look: bool,
     /// The playback time at which the movement toward the event starts, in milliseconds.
     start_ms: f64,
     /// The time spent moving the playhead to the event, in milliseconds.
@@ -172,11 +173,11 @@ const SETTLE_MS: f64 = 720.0;
 /// The time in which the playhead moves from the last keyframe to the end, in milliseconds.
 const OUTRO_MS: f64 = 600.0;
 
-/// The time that a reader gets to look at the picture of a step, in milliseconds.
-const LOOKING_MS: f64 = 1_000.0;
-
-/// The precision of [`Story::ms_to_reach`], in milliseconds.
+/// The step with which [`Story::ms_to_reach`] searches, in milliseconds.
 const SEARCH_STEP_MS: f64 = 20.0;
+
+/// The number of times that it halves the last step.
+const BISECTIONS: usize = 24;
 
 impl Story {
     /// Selects and schedules the keyframes of a run, whose verdict has these `steps`.
@@ -323,7 +324,21 @@ impl Story {
         {
             elapsed_ms += SEARCH_STEP_MS;
         }
-        (elapsed_ms + 1.0).min(self.duration_ms - 1.0)
+        let mut late_ms = (elapsed_ms + 1.0).min(self.duration_ms - 1.0);
+
+        // At an axis break, the playhead passes seconds within one step.
+        if self.playhead_at(late_ms, axis).now.at > at {
+            let mut early_ms = (elapsed_ms - SEARCH_STEP_MS).max(0.0);
+            for _ in 0..BISECTIONS {
+                let middle_ms = f64::midpoint(early_ms, late_ms);
+                if is_early(self.playhead_at(middle_ms, axis)) {
+                    early_ms = middle_ms;
+                } else {
+                    late_ms = middle_ms;
+                }
+            }
+        }
+        late_ms
     }
 
     /// Returns the last position that reveals no event at or after simulation time `at`, in
@@ -342,9 +357,9 @@ impl Keyframe {
     }
 
     /// Returns how long the caption stays at least, in milliseconds: until it has been read and, for
-    /// a step of the verdict, until the picture has been looked at too.
+    /// a step or a new concept, until the picture has been looked at too.
     pub fn shortest_stay_ms(&self) -> f64 {
-        reading_ms(&self.caption) + if self.is_step { LOOKING_MS } else { 0.0 }
+        reading_ms(&self.caption) + if self.needs_look { LOOKING_MS } else { 0.0 }
     }
 
     /// Returns the playback time from which nothing moves, in milliseconds.

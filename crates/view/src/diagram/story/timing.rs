@@ -24,7 +24,7 @@ pub fn schedule(run: &Run, mut keyframes: Vec<Keyframe>, steps: &[VerdictStep]) 
     }
     for step in steps {
         if let Some(keyframe) = keyframe_of_step(&mut keyframes, step, run) {
-            keyframe.is_step = true;
+            keyframe.needs_look = true;
         }
     }
     let duration_ms = assign_times(&mut keyframes, &TimeAxis::new(&[run], AXIS_WIDTH));

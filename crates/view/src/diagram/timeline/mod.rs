@@ -150,6 +150,7 @@ fn draw_stacked_runs(
         playhead: lower_playhead.as_ref(),
         diverges_at: options.diverges_at,
         headline: Some(&other.verdict),
+        names: options.names,
         ..DrawOptions::new(options.width, options.layout)
     };
     let lower = draw_single_run(&other.run, &lower_options, overlays);

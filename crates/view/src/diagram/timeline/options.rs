@@ -3,6 +3,7 @@
 use locksim_analysis::Run;
 use locksim_analysis::run::Interval;
 use locksim_model::{Duration, Time};
+use locksim_params::{Names, Participant};
 
 use super::handles::{Handle, HandleKind};
 use crate::Resource;
@@ -84,6 +85,8 @@ pub struct DrawOptions<'a> {
     /// The resource that the lock protects, which the bottom lane shows. If `None`, the lane shows
     /// the workload's file or emails.
     pub protects: Option<Resource>,
+    /// The author's names for the lanes.
+    pub names: Option<&'a Names>,
 }
 
 impl DrawOptions<'_> {
@@ -107,7 +110,13 @@ impl DrawOptions<'_> {
             drag: None,
             loss_intervals: &[],
             protects: None,
+            names: None,
         }
+    }
+
+    /// Returns the author's name for a participant, if it has one.
+    pub(super) fn name_of(&self, participant: Participant) -> Option<&str> {
+        self.names?.get(participant)
     }
 }
 

@@ -82,3 +82,43 @@ fn random_runs_render_without_a_panic() {
         assert!(catch_unwind(render).is_ok(), "?{}", query_string(&params));
     }
 }
+
+#[test]
+fn seeking_finds_a_time_within_an_axis_break() {
+    let scene = Scene::new(*locksim_params::Query::parse("storage=fencing&pause=20").0.run());
+    let wanted = locksim_model::Time::from_micros(18_000_000);
+    for width in [340.0, 700.0] {
+        let axis = scene.axis(width);
+        let reached =
+            scene.story().playhead_at(scene.story().ms_to_reach(wanted, &axis), &axis).now.at;
+        assert!(reached >= wanted && reached.since(wanted).as_millis() == 0, "{reached:?}");
+    }
+}
+
+#[test]
+fn caption_that_introduces_the_majority_leaves_time_to_look() {
+    let scene =
+        Scene::new(*locksim_params::Query::parse("service=redlock&scenario=clock-jump").0.run());
+    let keyframes = &scene.story().keyframes;
+    let first =
+        keyframes.iter().find(|it| it.caption.contains("needs a majority")).expect("a caption");
+    assert_eq!(
+        first.shortest_stay_ms(),
+        locksim_view::diagram::reading_ms(&first.caption) + 1_000.0
+    );
+}
+
+#[test]
+fn belief_keeps_its_distance_from_the_label_of_the_pause() {
+    let query = "library=redisson&workload=cron&pause=45&renew=off&work=20&every=24h&max-wait=60";
+    let shapes =
+        Scene::new(*locksim_params::Query::parse(query).0.run()).marked_diagram(&[], 800.0).shapes;
+    let bounds = |word: &str| {
+        let text = shapes.iter().find_map(|shape| match shape {
+            locksim_view::diagram::Shape::Text(text) if text.content.contains(word) => Some(text),
+            _ => None,
+        });
+        text.expect(word).bounds()
+    };
+    assert!(!bounds("paused").intersects(bounds("thinks").inflated(3.0)));
+}

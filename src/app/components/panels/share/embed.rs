@@ -154,8 +154,8 @@ pub fn GuideEmbed() -> impl IntoView {
     // The guide's first figure is static HTML, so that it needs no WebAssembly for the default run.
     if let Some(figure) = browser::find("#your-figure") {
         let printed = choices.get_untracked().query(&query).print();
-        for (key, value) in printed.split('&').filter_map(|pair| pair.split_once('=')) {
-            let _ = figure.set_attribute(key, value);
+        for (key, value) in form_urlencoded::parse(printed.as_bytes()) {
+            let _ = figure.set_attribute(&key, &value);
         }
     }
     view! {
@@ -182,9 +182,7 @@ pub fn SingleFile(
                 .and_then(|template| single_file(&template, &current_site_url(), &run, &choices))
                 .ok_or("Failed to load v1/single.html from this site. Try again.")
                 .and_then(|html| blob(html.as_bytes(), "text/html"));
-            report(
-                file.map_or_else(Into::into, |file| download(&file_name(run.run(), "html"), &file)),
-            );
+            report(file.map_or_else(Into::into, |file| download(&file_name(&run, "html"), &file)));
         });
     };
     view! {

@@ -26,7 +26,7 @@ pub fn GifExport(status: TransferStatus) -> impl IntoView {
         report("Rendering the animation …".into());
 
         let scene = run.scene_untracked();
-        let name = file_name(url.query_untracked().run(), "gif");
+        let name = file_name(&url.query_untracked(), "gif");
         spawn_local(async move {
             report(encode(&scene).await.map_or_else(Into::into, |file| download(&name, &file)));
             is_busy.set_value(false);

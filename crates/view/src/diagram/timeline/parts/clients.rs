@@ -252,8 +252,10 @@ fn belief(frame: &Frame, lane: Lane, client: &ClientAttempt) -> Option<Drawing> 
     let fill = ColorRole::Client(client.id, Shade::Faint);
     let is_hatched = client.pauses.iter().any(|pause| pause.to > lost);
     let large = if is_hatched { large.on_plate(fill) } else { large.on(fill) };
+    // The label's plate is wider than its text, and must not cover the label of the pause.
+    let margin = if is_hatched { 4.0 } else { 0.0 };
     let small =
-        large.clone().sized(SMALL_FONT_SIZE).margin(0.0).between(from + 4.0, to - 5.0).regular();
+        large.clone().sized(SMALL_FONT_SIZE).margin(margin).between(from + 4.0, to - 5.0).regular();
     let fact = Label { texts: labels::lock_lost(), ..small };
     // During playback, a speech bubble needs the space above the bar.
     let has_room_above = frame.now().is_none() && to - from > 5.0;

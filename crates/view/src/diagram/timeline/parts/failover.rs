@@ -4,12 +4,14 @@
 use locksim_analysis::run::{Failover, FailoverEffect, Interval, NEVER, ServiceFaultKind, Tenure};
 use locksim_model::Time;
 use locksim_model::event::LockEndReason;
+use locksim_params::Participant;
 
-use super::lane_names::lane_name;
+use super::lane_names::{lane_name, name_width, subtitle_size};
 use super::lock::tenure_bar;
 use super::network::UNREACHABLE;
 use super::replication::replication;
 use crate::diagram::geometry::{Point, Rect};
+use crate::diagram::metrics::shorten;
 use crate::diagram::palette::{ColorRole, Shade};
 use crate::diagram::shape::Style;
 use crate::diagram::timeline::drawing::{Drawing, Layer, Priority, bar_label, rect, solid};
@@ -53,7 +55,10 @@ pub fn failover_lanes(frame: &Frame, failover: &Failover, old: Lane, new: Lane) 
 }
 
 fn server_names(frame: &Frame, failover: &Failover, old: Lane, new: Lane) -> Drawing {
-    let software = [server_software_name(frame.run.setup().service.kind())];
+    let name = frame.options.name_of(Participant::Service);
+    let name = name.map(|name| shorten(name, subtitle_size(frame), name_width(frame)));
+    let software =
+        [name.as_deref().unwrap_or(server_software_name(frame.run.setup().service.kind()))];
     let [old_role, new_role] = labels::failover_roles(failover);
     lane_name(frame, old, old_role, &software) + lane_name(frame, new, new_role, &software)
 }

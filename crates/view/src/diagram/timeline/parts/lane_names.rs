@@ -1,9 +1,10 @@
 //! Draws the lane names in the gutter to the left of the time axis, where nothing can overlap them.
 
 use locksim_model::StorageCheckKind;
+use locksim_params::Participant;
 
 use crate::diagram::geometry::Point;
-use crate::diagram::metrics::text_width;
+use crate::diagram::metrics::{shorten, text_width};
 use crate::diagram::palette::ColorRole;
 use crate::diagram::shape::Text;
 use crate::diagram::timeline::drawing::{Drawing, Layer, text};
@@ -17,14 +18,23 @@ use crate::text::{
 pub fn lane_names(frame: &Frame) -> Drawing {
     let mut drawing = Drawing::default();
     for client in &frame.run.first_attempts {
-        drawing +=
-            lane_name(frame, frame.lanes.client(client.id), &format!("Client {}", client.id), &[]);
+        let lane = frame.lanes.client(client.id);
+        let role = format!("Client {}", client.id);
+        // Sentences use the letter, so it stays below the author's name.
+        drawing += match frame.options.name_of(Participant::Client(client.id)) {
+            Some(name) => own_name(frame, lane, name, &[&role]),
+            None => lane_name(frame, lane, &role, &[]),
+        };
     }
     drawing + storage_name(frame)
 }
 
 pub fn service_lane_name(frame: &Frame, lane: Lane) -> Drawing {
-    lane_name(frame, lane, "Lock service", &[service_name(frame.run.setup().service.kind())])
+    let service = [service_name(frame.run.setup().service.kind())];
+    match frame.options.name_of(Participant::Service) {
+        Some(name) => own_name(frame, lane, name, &service),
+        None => lane_name(frame, lane, "Lock service", &service),
+    }
 }
 
 pub fn storage_name(frame: &Frame) -> Drawing {
@@ -42,7 +52,11 @@ pub fn storage_name(frame: &Frame) -> Drawing {
             } else {
                 storage_check_clause(policy)
             };
-            lane_name(frame, lane, &name, &[check, storage_check_short_name(policy)])
+            let checks = [check, storage_check_short_name(policy)];
+            match frame.options.name_of(Participant::Storage) {
+                Some(name) => own_name(frame, lane, name, &checks),
+                None => lane_name(frame, lane, &name, &checks),
+            }
         }
     }
 }
@@ -52,7 +66,7 @@ pub fn storage_name(frame: &Frame) -> Drawing {
 pub fn lane_name(frame: &Frame, lane: Lane, name: &str, subtitles: &[&str]) -> Drawing {
     let is_wide = frame.options.layout.is_wide();
     let size = if is_wide { frame.font_size() } else { 12 };
-    let small = if is_wide { 13 } else { 11 };
+    let small = subtitle_size(frame);
     let max_width = frame.lanes.sizes.gutter;
     let fits = |text: &str, size: i32| is_wide || text_width(text, size, false) < max_width;
 
@@ -65,15 +79,55 @@ pub fn lane_name(frame: &Frame, lane: Lane, name: &str, subtitles: &[&str]) -> D
         (first_word, small)
     };
 
+    label(
+        frame,
+        lane,
+        Text {
+            is_bold: is_wide,
+            ..Text::new(name, Point::new(0.0, 0.0), size, ColorRole::Foreground)
+        },
+        subtitles,
+    )
+}
+
+/// Draws an author's name for a lane. It is as small as a subtitle before it is shortened.
+fn own_name(frame: &Frame, lane: Lane, name: &str, subtitles: &[&str]) -> Drawing {
+    let is_wide = frame.options.layout.is_wide();
+    let is_bold = is_wide && text_width(name, frame.font_size(), true) <= name_width(frame);
+    let size = if is_bold { frame.font_size() } else { subtitle_size(frame) };
+    let name = shorten(name, size, name_width(frame));
+    label(
+        frame,
+        lane,
+        Text { is_bold, ..Text::new(name, Point::new(0.0, 0.0), size, ColorRole::Foreground) },
+        subtitles,
+    )
+}
+
+/// Returns the width that an author's name may have, in pixels.
+pub fn name_width(frame: &Frame) -> f64 {
+    frame.lanes.sizes.gutter - 1.0
+}
+
+pub fn subtitle_size(frame: &Frame) -> i32 {
+    if frame.options.layout.is_wide() { 13 } else { 11 }
+}
+
+/// Draws `title` beside a lane, with the first subtitle that fits below it.
+fn label(frame: &Frame, lane: Lane, title: Text, subtitles: &[&str]) -> Drawing {
+    let small = subtitle_size(frame);
+    let max_width = frame.lanes.sizes.gutter;
+    let fits =
+        |text: &str| frame.options.layout.is_wide() || text_width(text, small, false) < max_width;
     let subtitle = if lane.height >= 22.0 {
-        subtitles.iter().find(|text| !text.is_empty() && fits(text, small))
+        subtitles.iter().find(|text| !text.is_empty() && fits(text))
     } else {
         None
     };
-    let half = if subtitle.is_some() { f64::from(size) * 0.56 } else { 0.0 };
+    let half = if subtitle.is_some() { f64::from(title.size) * 0.56 } else { 0.0 };
 
-    let name = Text::new(name, Point::new(0.0, lane.middle() - half), size, ColorRole::Foreground);
-    let mut drawing = text(Layer::Text, Text { is_bold: is_wide, ..name });
+    let mut drawing =
+        text(Layer::Text, Text { at: Point::new(0.0, lane.middle() - half), ..title });
     if let Some(&subtitle) = subtitle {
         let size = if text_width(subtitle, small, false) < max_width { small } else { 12 };
         let at = Point::new(0.0, lane.middle() + half);

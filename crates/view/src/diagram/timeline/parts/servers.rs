@@ -2,10 +2,12 @@
 
 use locksim_analysis::run::{Interval, NEVER, ServerKey, ServiceFaultKind};
 use locksim_model::{ClientId, ServerId};
+use locksim_params::Participant;
 
-use super::lane_names::{row_name, service_lane_name};
+use super::lane_names::{name_width, row_name, service_lane_name};
 use super::network::UNREACHABLE;
 use crate::diagram::geometry::Rect;
+use crate::diagram::metrics::{shorten, text_width};
 use crate::diagram::palette::{ColorRole, Shade};
 use crate::diagram::shape::{Stroke, Style};
 use crate::diagram::timeline::drawing::{
@@ -36,7 +38,7 @@ pub fn server_rows(frame: &Frame, rows: &[Lane]) -> Drawing {
     let run = frame.run;
     for (server, &row) in ServerId::first(run.setup().servers()).zip(rows) {
         let keys = visible_keys(frame, server);
-        drawing += row_name(frame, row, &server_name(server, run.setup()), ColorRole::Foreground)
+        drawing += row_name(frame, row, &server_label(frame, server), ColorRole::Foreground)
             + guide(frame, row);
 
         let mut partitions = Vec::new();
@@ -61,6 +63,16 @@ pub fn server_rows(frame: &Frame, rows: &[Lane]) -> Drawing {
         }
     }
     drawing
+}
+
+/// Returns the name of a server's row, which ends with its number.
+fn server_label(frame: &Frame, server: ServerId) -> String {
+    let Some(name) = frame.options.name_of(Participant::Service) else {
+        return server_name(server, frame.run.setup());
+    };
+    let number = format!(" {}", server.index() + 1);
+    let size = frame.row_font_size();
+    shorten(name, size, name_width(frame) - text_width(&number, size, false)) + &number
 }
 
 /// Draws a key in its server's row, labeled with its owner. `partitions` lists when each client

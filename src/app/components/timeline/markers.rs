@@ -1,0 +1,72 @@
+//! The buttons over the numbered markers, which show the sentences of their steps.
+
+use leptos::prelude::*;
+use web_sys::{KeyboardEvent, PointerEvent};
+
+use super::scaled;
+use crate::app::context::{use_run, use_timeline};
+
+/// The largest number of steps in a verdict.
+const MAX_STEPS: usize = 4;
+
+/// An invisible button for each marker that the diagram shows.
+#[component]
+pub fn MarkerButtons() -> impl IntoView {
+    (1..=MAX_STEPS).map(|number| view! { <MarkerButton number /> }).collect_view()
+}
+
+#[component]
+fn MarkerButton(number: usize) -> impl IntoView {
+    let run = use_run();
+    let timeline = use_timeline();
+
+    let style = move || {
+        let center = timeline.frame().diagram.markers.get(number - 1)?.area.center();
+        Some(format!("--x: {}; --y: {}", scaled(center.x), scaled(center.y)))
+    };
+    let label = move || {
+        style()?;
+        Some(format!("Step {number}: {}", run.scene().verdict.steps.get(number - 1)?.text))
+    };
+    // A finger also enters a marker when it starts a swipe there. Its tap gives the focus instead.
+    let point = move |event: PointerEvent, step| {
+        if event.pointer_type() != "touch" {
+            timeline.explain_marker(step);
+        }
+    };
+    let on_key = move |event: KeyboardEvent| {
+        if event.key() == "Escape" {
+            timeline.explain_marker(None);
+        }
+    };
+    view! {
+        // Safari focuses a pressed button only if it has a `tabindex`.
+        <button
+            class="marker-button"
+            tabindex="0"
+            aria-label=label
+            hidden=move || style().is_none()
+            style=style
+            on:pointerenter=move |event| point(event, Some(number))
+            on:pointerleave=move |event| point(event, None)
+            on:click=move |_| timeline.explain_marker(Some(number))
+            on:focus=move |_| timeline.explain_marker(Some(number))
+            on:blur=move |_| timeline.explain_marker(None)
+            on:keydown=on_key
+        ></button>
+    }
+}
+
+/// The step whose marker the reader points at. It covers the headline, and so moves nothing. A screen
+/// reader has the sentence from the marker's button.
+#[component]
+pub fn MarkerStep() -> impl IntoView {
+    let run = use_run();
+    let timeline = use_timeline();
+    let explained = Memo::new(move |_| timeline.explained_marker());
+    move || {
+        let number = explained.get()?;
+        let text = run.scene().verdict.steps.get(number - 1)?.text.clone();
+        Some(view! { <p class="marker-step" aria-hidden="true" data-step=number>{text}</p> })
+    }
+}
