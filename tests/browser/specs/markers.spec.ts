@@ -63,6 +63,17 @@ test.describe("on a phone", () => {
       await expect(shownStep(page)).toHaveCount(0);
     }
   });
+
+  test("a finger reaches every marker, also where the hit area of a handle covers it", async ({ page }) => {
+    await open(page);
+    await expect(markers(page)).toHaveCount(4);
+    for (const [index, marker] of (await markers(page).all()).entries()) {
+      const box = (await marker.boundingBox())!;
+      await page.touchscreen.tap(box.x + box.width / 2, box.y + box.height / 2);
+      await expect(shownStep(page)).toHaveAttribute("data-step", String(index + 1));
+    }
+    expect(new URL(page.url()).search).toBe("");
+  });
 });
 
 test("a handle takes precedence over a marker", async ({ page }) => {

@@ -4,6 +4,7 @@ use leptos::prelude::*;
 use locksim_view::diagram::{HandleKind, HandlePosition, Lane, value_after_key_press};
 
 use super::grip_style;
+use super::markers::focus_marker_at;
 use crate::app::browser;
 use crate::app::components::gesture::EditGesture;
 use crate::app::context::{use_drag, use_resizer, use_timeline, use_url};
@@ -66,9 +67,16 @@ pub fn Handle(kind: HandleKind) -> impl IntoView {
             }
         }
     };
-    let on_up = move |_: web_sys::PointerEvent| {
-        gesture.end();
+    // Where a finger has tapped the handle. The click that follows may report another point.
+    let tap = StoredValue::new(None);
+    let on_up = move |event: web_sys::PointerEvent| {
+        tap.set_value(gesture.end().then(|| (event.client_x(), event.client_y())));
         drag.release();
+    };
+    let on_click = move |_: web_sys::MouseEvent| {
+        if let Some((x, y)) = tap.write_value().take() {
+            focus_marker_at(x.into(), y.into());
+        }
     };
     let on_cancel = move |_: web_sys::PointerEvent| {
         edit.cancel();
@@ -114,6 +122,7 @@ pub fn Handle(kind: HandleKind) -> impl IntoView {
             on:pointerdown=on_down
             on:pointermove=on_move
             on:pointerup=on_up
+            on:click=on_click
             on:pointercancel=on_cancel
             on:keydown=on_key
             on:blur=on_blur

@@ -4,6 +4,7 @@ use leptos::prelude::*;
 use web_sys::{KeyboardEvent, PointerEvent};
 
 use super::scaled;
+use crate::app::browser;
 use crate::app::context::{use_run, use_timeline};
 
 /// The largest number of steps in a verdict.
@@ -13,6 +14,20 @@ const MAX_STEPS: usize = 4;
 #[component]
 pub fn MarkerButtons() -> impl IntoView {
     (1..=MAX_STEPS).map(|number| view! { <MarkerButton number /> }).collect_view()
+}
+
+/// Focuses the marker at a point of the viewport, if there is one. On a phone, the hit area of a
+/// handle can cover a marker, and the handle passes a tap on to it.
+pub fn focus_marker_at(x: f64, y: f64) {
+    for number in 1..=MAX_STEPS {
+        let selector = format!(".marker-button:nth-of-type({number})");
+        if let Some(area) = browser::bounds(&selector)
+            && (area.left()..area.right()).contains(&x)
+            && (area.top()..area.bottom()).contains(&y)
+        {
+            browser::focus_in_place(&selector);
+        }
+    }
 }
 
 #[component]
