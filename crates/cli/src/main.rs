@@ -33,7 +33,9 @@ use locksim_view::text::{log_text, property_clause, run_summary};
 use serde_json::json;
 
 use crate::limits::RealLimits;
-use crate::output::{Output, exit_with, print_message, replace_nbsp, text_output, write_output};
+use crate::output::{
+    Output, exit_with, print_message, replace_nbsp, svg_output, text_output, write_output,
+};
 
 const EXAMPLES: &str = "\
 Examples:
@@ -129,9 +131,27 @@ impl Settings {
     }
 }
 
-/// Returns the query string of one argument. An author's text with a space or a `#` cannot be one, and
-/// is taken as it is.
+/// Returns the query string of one argument. One with a space is typed and not a URL, so only an `&`
+/// before a key ends a setting in it.
 fn query_of(argument: &str) -> String {
+    if !argument.contains(' ') {
+        return setting_of(argument);
+    }
+    let is_key = |name: &str| KEYS.iter().any(|key| key.name == name);
+    let mut settings = Vec::<String>::new();
+    for part in argument.split('&') {
+        let starts_setting = part.split_once('=').is_some_and(|(name, _)| is_key(name));
+        match settings.last_mut() {
+            Some(setting) if !starts_setting => setting.extend(["&", part]),
+            Some(_) | None => settings.push(part.into()),
+        }
+    }
+    settings.iter().map(|setting| setting_of(setting)).collect::<Vec<String>>().join("&")
+}
+
+/// Returns a setting or a URL as a query string. An author's text with a space or a `#` cannot be
+/// one, and is taken as it is.
+fn setting_of(argument: &str) -> String {
     let is_text = |name: &str| KEYS.iter().any(|key| key.name == name && key.kind.is_text());
     match argument.split_once('=') {
         Some((name, text)) if is_text(name) && text.contains([' ', '#']) => {
@@ -235,7 +255,7 @@ fn run(query: &ResolvedQuery, format: RunFormat) -> Output {
             text_output(&replace_nbsp(&format!("{preface}{summary}\n{verdict}\n{log}")))
         }
         RunFormat::Json => text_output(&export::json(&Run::of(query.run()), &query.print())),
-        RunFormat::Svg => Ok(svg_file(&titled_diagram(), Theme::Light).into()),
+        RunFormat::Svg => svg_output(&svg_file(&titled_diagram(), Theme::Light)),
         RunFormat::Png | RunFormat::Gif if io::stdout().is_terminal() => {
             Err("this format is binary. Redirect it to a file with `> FILE`.".into())
         }

@@ -16,6 +16,12 @@ pub fn text_output(text: &str) -> Output {
     Ok(lines.map(|line| printable(line) + "\n").collect::<String>().into())
 }
 
+/// Returns an SVG file as output. What a CI runner would take for a command becomes a character
+/// reference, which leaves the image as it is.
+pub fn svg_output(svg: &str) -> Output {
+    Ok(svg.replace("::", "&#58;:").replace('[', "&#91;").into())
+}
+
 /// Replaces the non-breaking spaces in UI text with regular spaces, so that `grep` can match them.
 pub fn replace_nbsp(text: &str) -> String {
     text.replace('\u{a0}', " ")

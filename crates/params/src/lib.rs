@@ -314,7 +314,13 @@ pub fn percent_encode(text: &str) -> String {
         "%3A" => ":",
         other => other,
     };
-    parts.map(readable).collect()
+    let mut encoded: String = parts.map(readable).collect();
+    // A chat program would take a final period for the end of the sentence around the link.
+    if encoded.ends_with('.') {
+        encoded.pop();
+        encoded.push_str("%2E");
+    }
+    encoded
 }
 
 /// Applies the URL parameters in `text` to `parser`, except for `compare`. Its value is returned

@@ -82,6 +82,9 @@ impl Navigator {
         if query.compared().is_none() {
             self.panels.close(Panel::Compare);
         }
+        if query.view.search.is_some() {
+            self.panels.open(Panel::Faults);
+        }
         self.timeline.reset_scale();
         self.url.load(query, &notices);
         self.quiz.reset(self.url, self.run);

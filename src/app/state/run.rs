@@ -35,8 +35,8 @@ pub struct RunState {
 type Deferred = Box<dyn FnOnce()>;
 
 impl RunState {
-    /// Creates the state. The scene is recomputed when the run changes, but not when only display
-    /// options change.
+    /// Creates the state. The scene is recomputed when the run or its labels change, but not for
+    /// other display options.
     pub fn new(url: UrlState, player: PlayerState) -> RunState {
         let counterexample = RwSignal::new(None::<Resolved>);
         // Slides use the compact layout of an embedded figure, scaled up to fill the screen.
@@ -87,7 +87,9 @@ impl RunState {
         let queue = StoredValue::new_local(Vec::<(SceneSpec, Deferred)>::new());
         Effect::new(move || {
             let (runs, _) = requested.get();
-            queue.write_value().retain(|(awaited, _)| *awaited == runs);
+            queue
+                .write_value()
+                .retain(|(awaited, _)| awaited.without_labels() == runs.without_labels());
             if !is_pending.get() {
                 let ready = std::mem::take(&mut *queue.write_value());
                 untrack(|| {
@@ -186,7 +188,7 @@ fn memo_by_identity(
 /// trace and the verdict are ready.
 fn long_scene(request: Memo<Option<(SceneSpec, Placement)>>) -> Memo<Option<Arc<Scene>>> {
     let verdicts = WorkerResource::new(Memo::new(move |_| {
-        request.get().map(|(runs, _)| VerdictRequest(runs))
+        request.get().map(|(runs, _)| VerdictRequest(runs.without_labels()))
     }));
     let draft = StoredValue::new_local(None::<PendingScene>);
     let simulated = RwSignal::new(None);

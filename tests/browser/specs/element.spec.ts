@@ -91,20 +91,6 @@ test("an attribute overrides the same key in the query attribute, and a boolean 
   );
 });
 
-test("the legacy attributes obey and mark give the same run as abort and fence-reads", async ({ page, baseURL }) => {
-  const legacy = '<lock-simulator id="legacy" query="abort=off" storage="fencing" obey mark></lock-simulator>';
-  const current = '<lock-simulator id="current" storage="fencing" abort fence-reads></lock-simulator>';
-  await openHost(page, baseURL!, `${SCRIPT}${legacy}${current}`);
-  for (const id of ["#legacy", "#current"]) {
-    const figure = new Figure(page, id);
-    await figure.waitUntilReady();
-    await expect(figure.content.locator("[data-shown]"), id).toHaveAttribute(
-      "data-shown",
-      "storage=fencing&fence-reads=on&abort=on",
-    );
-  }
-});
-
 test("changing attributes updates the run without adding history entries", async ({ page, baseURL }) => {
   await openHost(page, baseURL!, `${SCRIPT}<lock-simulator scenario="normal"></lock-simulator>`);
   const figure = new Figure(page);

@@ -117,7 +117,7 @@ test("only an offered duration has a handle, and Reset restores the author's run
   await page.goto("v1/?pause=3&renew=off&controls=pause");
   const reset = page.getByRole("button", { name: "Reset" });
   await expect(page.getByRole("slider")).toHaveAccessibleName("Duration of the fault");
-  await expect(page.getByRole("button").and(page.locator(":not(.reason *)"))).toHaveAccessibleName("Play");
+  await expect(page.getByRole("button").and(page.locator(":not(.reason *, .marker-button)"))).toHaveAccessibleName("Play");
   for (let presses = 0; presses < 4; presses++) await page.getByRole("slider").press("PageUp");
   await expect(caption(page)).toHaveText("B’s write is lost.");
   await reset.click();
@@ -150,7 +150,7 @@ for (const pointer of ["mouse", "touch"]) {
 test("a figure shows exactly the settings that its author offers, and can always leave the client view", async ({
   page,
 }) => {
-  const controls = page.locator(":is(input, select, button):not(.play, .reason *):visible");
+  const controls = page.locator(":is(input, select, button):not(.play, .reason *, .marker-button):visible");
   for (const [query, name] of [
     ["controls=storage", "Fencing"],
     ["controls=check", /check their lease/],

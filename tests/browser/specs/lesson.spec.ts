@@ -325,8 +325,11 @@ test("on a slide, Space advances after a choice or a switch", async ({ page }) =
     await openLesson(page, `step=${step}&present=on`);
     await control.click();
     await expect(page.getByRole("button", { name: "Next slide" })).toBeFocused();
-    await page.keyboard.press("Space");
-    await expect(page).not.toHaveURL(new RegExp(`step=${step}`));
+    // A step with a playback has a slide for each of its captions.
+    await expect(async () => {
+      await page.keyboard.press("Space");
+      expect(page.url()).not.toContain(`step=${step}`);
+    }).toPass({ intervals: [50], timeout: 10_000 });
   }
 });
 
@@ -349,8 +352,8 @@ test("on a slide, each label of the map stays within its band @layout", async ({
 
 test("on a phone, the dock leaves the lanes visible that a caption names", async ({ page }) => {
   await page.setViewportSize(WINDOWS.phone);
-  // Redlock's caption names no lane below that of client B.
-  for (const [step, covered] of Object.entries({ pause: 1, strip: 1, redlock: 90, balance: 1 })) {
+  // Redlock's caption names no lane below that of client B. The last 10 px of a canvas are blank.
+  for (const [step, covered] of Object.entries({ pause: 1, strip: 1, redlock: 90, balance: 10 })) {
     await openLesson(page, `step=${step}`);
     await expectToFit(page.locator(".stage canvas"), covered);
   }

@@ -118,4 +118,8 @@ test("a link starts a search only while its sender sees that", async ({ page }) 
   await open(page, "ask=search");
   await page.getByRole("combobox", { name: "Scenario" }).selectOption("crash");
   await expect(page).toHaveURL(/scenario=crash$/);
+  await page.keyboard.press("Escape");
+  await page.goBack();
+  await expect(page).toHaveURL(/ask=search/);
+  await expect(page.getByRole("button", { name: /^(Stop|Find a fault)/ })).toBeVisible();
 });

@@ -42,6 +42,10 @@ test("the keyboard goes from marker to marker, and Escape brings the headline ba
   await markers(page).first().focus();
   await page.keyboard.press("Tab");
   await expect(shownStep(page)).toHaveAttribute("data-step", "2");
+  await markers(page).last().hover();
+  await expect(shownStep(page)).toHaveAttribute("data-step", "4");
+  await page.mouse.move(0, 0);
+  await expect(shownStep(page)).toHaveAttribute("data-step", "2");
   await page.keyboard.press("Escape");
   await expect(shownStep(page)).toHaveCount(0);
   await page.keyboard.press("Enter");

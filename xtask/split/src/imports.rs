@@ -9,11 +9,12 @@ const HASH_LEN: usize = 16;
 
 /// Renames the imports of `core`, and returns the `glue` with the same names.
 pub fn shorten_imports(core: &mut Module, mut glue: String) -> String {
-    let hashed = core.imports.iter_mut().filter(|import| has_hash(&import.name));
-    for (number, import) in hashed.enumerate() {
-        let short = format!("_{number}");
-        glue = glue.replace(&import.name, &short);
-        import.name = short;
+    for (number, import) in core.imports.iter_mut().enumerate() {
+        if has_hash(&import.name) && glue.contains(&import.name) {
+            let short = format!("_{number}");
+            glue = glue.replace(&import.name, &short);
+            import.name = short;
+        }
     }
     glue
 }
@@ -38,9 +39,9 @@ mod tests {
         let glue = "{ __wbindgen_init_table() {}, __wbg_now_0123456789abcdef() {} }";
         assert_eq!(
             shorten_imports(&mut core, glue.into()),
-            "{ __wbindgen_init_table() {}, _0() {} }"
+            "{ __wbindgen_init_table() {}, _1() {} }"
         );
         let names: Vec<&str> = core.imports.iter().map(|import| import.name.as_str()).collect();
-        assert_eq!(names, ["__wbindgen_init_table", "_0"]);
+        assert_eq!(names, ["__wbindgen_init_table", "_1"]);
     }
 }

@@ -170,6 +170,22 @@ fn heading_and_names_are_taken_as_typed() {
 }
 
 #[test]
+fn typed_heading_may_share_argument_with_other_settings() {
+    let separate = stdout_of("run", &["heading=R&D incident #42", "service=redis"]);
+    for joined in
+        ["heading=R&D incident #42&service=redis", "service=redis&heading=R&D incident #42"]
+    {
+        assert_eq!(stdout_of("run", &[joined]), separate, "{joined}");
+    }
+}
+
+#[test]
+fn heading_in_svg_is_no_command_for_ci_runner() {
+    let svg = stdout_of("run", &["heading=::error::x ##[error]y", "--format=svg"]);
+    assert!(svg.contains("&#58;:error&#58;:x ##&#91;error]y"), "{svg}");
+}
+
+#[test]
 fn image_says_which_glyphs_it_lacks() {
     let notices = |name| super::locksim("run", &[name, "--format=png"]).stderr;
     assert!(super::text(&notices("names=A:锁-1")).contains("font lacks 锁,"));

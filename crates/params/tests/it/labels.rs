@@ -14,6 +14,11 @@ fn names_print_readably_and_change_no_run() {
 }
 
 #[test]
+fn link_does_not_end_in_period() {
+    assert_eq!(Query::parse("heading=v1.2+lost+it.").0.print(), "heading=v1.2+lost+it%2E");
+}
+
+#[test]
 fn limits_count_characters() {
     let notices = |name: usize, heading: usize| {
         let query = format!("names=B:{}&heading={}", "𝄞".repeat(name), "𝄞".repeat(heading));

@@ -336,7 +336,7 @@ pub static CHAPTERS: &[Chapter] = &[
                 premise: "With Redlock, a client holds the lock if it sets a key on three of five independent Redis servers. Here the clock on server 3 jumps ahead, which expires A’s key there. Turn on the partition: a network fault that hides two servers from A.",
                 has_state_view: true,
                 activity: LessonActivity::Experiment {
-                    control: Control::Switch("Partition A from servers 4, 5"),
+                    control: Control::Switch("Partition A from servers\u{a0}4,\u{a0}5"),
                     start: Example {
                         query_string: "service=redlock&scenario=custom&faults=jump:redis3:acquired:6",
                         takeaway: "Client A set all five keys, and one jump takes away only one. Four are still a majority, so B waits.",

@@ -90,6 +90,11 @@ impl SceneSpec {
         if self.is_client_view { run.client_view() } else { run }
     }
 
+    /// Returns the spec without the author's names and heading, which change no run and no verdict.
+    pub fn without_labels(self) -> SceneSpec {
+        SceneSpec { names: Names::default(), heading: Heading::default(), ..self }
+    }
+
     /// Returns a query string with everything that the verdicts depend on.
     pub fn query_string(&self) -> String {
         let mut query = Query::from(*self.primary.params());

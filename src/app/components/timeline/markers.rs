@@ -1,25 +1,24 @@
 //! The buttons over the numbered markers, which show the sentences of their steps.
 
 use leptos::prelude::*;
+use locksim_analysis::explanation::Chain;
 use web_sys::{KeyboardEvent, PointerEvent};
 
 use super::scaled;
 use crate::app::browser;
 use crate::app::context::{use_run, use_timeline};
 
-/// The largest number of steps in a verdict.
-const MAX_STEPS: usize = 4;
-
 /// An invisible button for each marker that the diagram shows.
 #[component]
 pub fn MarkerButtons() -> impl IntoView {
-    (1..=MAX_STEPS).map(|number| view! { <MarkerButton number /> }).collect_view()
+    let focused = StoredValue::new(None);
+    (1..=Chain::MAX_STEPS).map(|number| view! { <MarkerButton number focused /> }).collect_view()
 }
 
 /// Focuses the marker at a point of the viewport, if there is one. On a phone, the hit area of a
 /// handle can cover a marker, and the handle passes a tap on to it.
 pub fn focus_marker_at(x: f64, y: f64) {
-    for number in 1..=MAX_STEPS {
+    for number in 1..=Chain::MAX_STEPS {
         let selector = format!(".marker-button:nth-of-type({number})");
         if let Some(area) = browser::bounds(&selector)
             && (area.left()..area.right()).contains(&x)
@@ -31,7 +30,11 @@ pub fn focus_marker_at(x: f64, y: f64) {
 }
 
 #[component]
-fn MarkerButton(number: usize) -> impl IntoView {
+fn MarkerButton(
+    number: usize,
+    /// The number of the marker that has the focus. Its step returns when the pointer leaves another.
+    focused: StoredValue<Option<usize>>,
+) -> impl IntoView {
     let run = use_run();
     let timeline = use_timeline();
 
@@ -49,9 +52,13 @@ fn MarkerButton(number: usize) -> impl IntoView {
             timeline.explain_marker(step);
         }
     };
+    let focus = move |step| {
+        focused.try_set_value(step);
+        timeline.explain_marker(step);
+    };
     let on_key = move |event: KeyboardEvent| {
         if event.key() == "Escape" {
-            timeline.explain_marker(None);
+            focus(None);
         }
     };
     view! {
@@ -63,10 +70,10 @@ fn MarkerButton(number: usize) -> impl IntoView {
             hidden=move || style().is_none()
             style=style
             on:pointerenter=move |event| point(event, Some(number))
-            on:pointerleave=move |event| point(event, None)
-            on:click=move |_| timeline.explain_marker(Some(number))
-            on:focus=move |_| timeline.explain_marker(Some(number))
-            on:blur=move |_| timeline.explain_marker(None)
+            on:pointerleave=move |event| point(event, focused.get_value())
+            on:click=move |_| focus(Some(number))
+            on:focus=move |_| focus(Some(number))
+            on:blur=move |_| focus(None)
             on:keydown=on_key
         ></button>
     }

@@ -120,7 +120,7 @@ fn FigureOptions(run: Resolved, choices: RwSignal<EmbedOptions>) -> impl IntoVie
         {PACKAGE.filter(|name| !name.is_empty()).map(|_| view! { <OptionSelect choices label="Script from " list=sources.into() /> })}
         <label class="opt">
             "Title "
-            <input type="text" autocomplete="off" value=choices.get_untracked().title on:input:target=move |event| choices.write().title = event.target().value() />
+            <input type="text" autocomplete="off" placeholder="for screen readers" value=choices.get_untracked().title on:input:target=move |event| choices.write().title = event.target().value() />
         </label>
     }
 }

@@ -30,10 +30,10 @@ pub fn lane_names(frame: &Frame) -> Drawing {
 }
 
 pub fn service_lane_name(frame: &Frame, lane: Lane) -> Drawing {
-    let service = [service_name(frame.run.setup().service.kind())];
+    let service = service_name(frame.run.setup().service.kind());
     match frame.options.name_of(Participant::Service) {
-        Some(name) => own_name(frame, lane, name, &service),
-        None => lane_name(frame, lane, "Lock service", &service),
+        Some(name) => own_name(frame, lane, name, &[service, "Lock"]),
+        None => lane_name(frame, lane, "Lock service", &[service]),
     }
 }
 
