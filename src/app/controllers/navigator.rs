@@ -56,7 +56,7 @@ impl Navigator {
         self.seek_to_query();
         // A link should open the search only if its sender sees it.
         Effect::new(move || {
-            if !self.panels.is_open(Panel::Faults) {
+            if self.url.query().view.search.is_some() && !self.panels.is_open(Panel::Faults) {
                 self.url.update_view(|view| view.search = None);
             }
         });
@@ -81,9 +81,6 @@ impl Navigator {
         self.drag.release();
         if query.compared().is_none() {
             self.panels.close(Panel::Compare);
-        }
-        if query.view.search.is_some() {
-            self.panels.open(Panel::Faults);
         }
         self.timeline.reset_scale();
         self.url.load(query, &notices);

@@ -119,14 +119,9 @@ fn track_authorship(url: UrlState, solutions: Solutions) -> Memo<bool> {
     let opened = *url.query_untracked();
     let has_left = move || !is_same_answer(&url.query(), &opened);
     // The student may arrive at the same answer by editing, but not by going back to it.
-    let is_editing = RwSignal::new(false);
-    browser::listen(&window(), "popstate", move |_| is_editing.set(false));
-    Effect::new(move || {
-        if has_left() {
-            is_editing.set(true);
-        }
-    });
-    Memo::new(move |_| has_left() || is_editing.get() || !is_new(url, solutions, &opened))
+    let is_editing =
+        Memo::new(move |was_editing| has_left() || (was_editing == Some(&true) && url.is_edited()));
+    Memo::new(move |_| is_editing.get() || !is_new(url, solutions, &opened))
 }
 
 /// Returns the query for answering an exercise with the settings in `query`. The user's theme is

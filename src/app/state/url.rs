@@ -51,6 +51,8 @@ pub struct UrlState {
     adjusting: StoredValue<Option<&'static str>>,
     /// Whether the last edit is a keystroke in a field whose value the user has yet to confirm.
     has_draft: RwSignal<bool>,
+    /// Whether the query comes from an edit, and not from a link or the history.
+    is_edited: StoredValue<bool>,
     previous_params: StoredValue<Option<Params>>,
     /// Keeps a compared run in sync with edits of the main run.
     chain: StoredValue<EditSequence>,
@@ -75,6 +77,7 @@ impl UrlState {
             player,
             adjusting: StoredValue::new(None),
             has_draft: RwSignal::new(false),
+            is_edited: StoredValue::new(false),
             previous_params: StoredValue::new(None),
             chain: StoredValue::default(),
             picker: StoredValue::default(),
@@ -97,6 +100,11 @@ impl UrlState {
 
     pub fn query_untracked(self) -> ResolvedQuery {
         self.query.get_untracked()
+    }
+
+    /// Returns whether the query comes from an edit, and not from a link or the history. Not reactive.
+    pub fn is_edited(self) -> bool {
+        self.is_edited.get_value()
     }
 
     /// Subscribes to the query without reading it.
@@ -272,6 +280,7 @@ impl UrlState {
         self.end_adjustment();
         self.previous_params.set_value(Some(self.query_untracked().params));
         self.reset_choices();
+        self.is_edited.set_value(false);
         self.query.set(query);
         self.notices.set(notices.iter().map(ToString::to_string).collect());
     }
@@ -285,16 +294,13 @@ impl UrlState {
         };
         let is_new_entry = adjusting.is_none() || adjusting != self.adjusting.get_value();
         self.adjusting.set_value(adjusting);
+        self.is_edited.set_value(true);
         self.has_draft.set(false);
         if is_new_entry && query.params != before.params {
             self.previous_params.set_value(Some(before.params));
         }
 
         query.view.time = Duration::ZERO;
-        // A search belongs to the run for which it was started.
-        if query.params != before.params && query.view.search == before.view.search {
-            query.view.search = None;
-        }
         query.params.library = query.params.library().map(|library| library.id);
 
         // Notices about earlier parameters may no longer apply.

@@ -120,6 +120,5 @@ test("a link starts a search only while its sender sees that", async ({ page }) 
   await expect(page).toHaveURL(/scenario=crash$/);
   await page.keyboard.press("Escape");
   await page.goBack();
-  await expect(page).toHaveURL(/ask=search/);
-  await expect(page.getByRole("button", { name: /^(Stop|Find a fault)/ })).toBeVisible();
+  await expect(page).toHaveURL(/\/locks\/$/);
 });

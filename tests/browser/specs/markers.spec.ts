@@ -25,7 +25,7 @@ for (const size of COMMON_WINDOWS) {
       await expect(marker).toHaveAccessibleName(`Step ${index + 1}: ${sentence}`);
       const box = (await marker.boundingBox())!;
       expect(Math.min(box.width, box.height)).toBeGreaterThanOrEqual(24);
-      await marker.hover({ position: { x: 8, y: 8 } });
+      await page.mouse.move(box.x + box.width / 2, box.y + 6);
       await expect(shownStep(page)).toHaveText(sentence);
       await expectToFit(shownStep(page));
       await expect.poll(() => pixels(page)).not.toBe(picture);
@@ -73,7 +73,7 @@ test.describe("on a phone", () => {
     await expect(markers(page)).toHaveCount(4);
     for (const [index, marker] of (await markers(page).all()).entries()) {
       const box = (await marker.boundingBox())!;
-      await page.touchscreen.tap(box.x + box.width / 2, box.y + box.height / 2);
+      await page.touchscreen.tap(box.x + 12, box.y + 12);
       await expect(shownStep(page)).toHaveAttribute("data-step", String(index + 1));
     }
     expect(new URL(page.url()).search).toBe("");

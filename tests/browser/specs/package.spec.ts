@@ -69,7 +69,7 @@ test("the type declarations cover the attributes, the player and the events", ({
   const options = "--noEmit --strict --jsx react-jsx --module preserve --target es2022 --types react post.tsx".split(
     " ",
   );
-  const tsc = createRequire(import.meta.url).resolve("typescript/bin/tsc");
+  const tsc = createRequire(import.meta.url).resolve("typescript/package.json").replace("package.json", "bin/tsc");
   expect(spawnSync(process.execPath, [tsc, ...options], { cwd: outputDir, encoding: "utf8" })).toMatchObject({
     stdout: "",
     status: 0,

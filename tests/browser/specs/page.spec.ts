@@ -20,7 +20,7 @@ import {
 const play = (page: Page) => page.locator("#simulator").getByRole("button", { name: "Play", exact: true });
 const howLong = (page: Page) => page.getByRole("button", { name: "How long can A pause?" });
 
-/** Four pages, four experiments, the lesson, five settings, the state, two handles, Play, the pause, the next step, Tools and Share. */
+/** Four pages, four experiments, the lesson, five settings, the state, two handles, Play, the pause, the next step, Tools and Share. A step and its marker are not counted. */
 const MAX_CONTROLS = 22;
 
 for (const { width, height } of COMMON_WINDOWS) {
@@ -33,7 +33,7 @@ for (const { width, height } of COMMON_WINDOWS) {
     const isOnScreen = (it: Element) =>
       it.checkVisibility({ visibilityProperty: true }) && it.getBoundingClientRect().top < innerHeight;
     const controls = await Promise.all(
-      (await page.locator(".top a[href], #simulator :is(a, button, select, input, summary):not(.reason *)").all()).map(
+      (await page.locator(".top a[href], #simulator :is(a, button, select, input, summary):not(.reason *, .marker-button)").all()).map(
         (it) => it.evaluate(isOnScreen),
       ),
     );

@@ -78,7 +78,7 @@ test("the player plays, pauses, steps and seeks, even right after an attribute c
 for (const run of ["", 'storage="fencing" clients="3"']) {
   test(`controls=none hides all editing controls in <lock-simulator ${run}>`, async ({ page, baseURL }) => {
     const figure = await show(page, baseURL!, `controls="none" ${run}`);
-    const controls = figure.content.locator(":is(input, select, button:not(.play, .reason *)):visible");
+    const controls = figure.content.locator(":is(input, select, button:not(.play, .reason *, .marker-button)):visible");
     await expect(controls).toHaveCount(0);
     await figure.activate();
     await page.waitForLoadState("networkidle");

@@ -180,7 +180,8 @@ test("each of the four links, and Back, draws what its URL draws", async ({ page
   const fresh = await context.newPage();
   const expectPictureOfUrl = async () => {
     await fresh.goto(page.url());
-    expect((await pixels(page)) === (await pixels(fresh)), page.url()).toBe(true);
+    // A tall diagram takes its scale from its height, and is then laid out once more.
+    await expect.poll(async () => (await pixels(page)) === (await pixels(fresh)), page.url()).toBe(true);
   };
   await open(page, "pause=20");
   for (const [name, verdict] of [

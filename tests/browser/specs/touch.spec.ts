@@ -191,7 +191,9 @@ function coveredControls() {
           // A pinned bar hides what scrolls below it.
           const bar = other?.closest(".dock .strip, .views, .live, .sticky-headline");
           const isHidden = bar && !bar.contains(control) && bar.getBoundingClientRect().top <= y;
-          if (other && !isHidden && !other.contains(control) && !control.contains(other))
+          // A handle takes precedence over a marker, and passes a tap on to it.
+          const isPassedOn = control.matches(".marker-button") && other?.matches(".drag-handle");
+          if (other && !isHidden && !isPassedOn && !other.contains(control) && !control.contains(other))
             covered.add(`${describe(other)} covers ${describe(control)}`);
         }
   }

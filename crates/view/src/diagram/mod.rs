@@ -41,5 +41,5 @@ pub use story::{InFlightMessage, Keyframe, KeyframeKind, Playhead, Story, select
 pub use svg::{adaptive_svg_file, svg};
 pub use timeline::{
     ComparedRun, Diagram, DrawOptions, Handle, HandleKind, HandlePosition, Lane, Lanes, Layout,
-    ServerLanes, StepMarker, StorageLanes, axis, draw, handles,
+    ServerLanes, StepMarker, StorageLanes, axis, draw, handles, marker_targets,
 };

@@ -2,17 +2,29 @@
 
 use leptos::prelude::*;
 use locksim_analysis::explanation::Chain;
+use locksim_view::diagram::marker_targets;
 use web_sys::{KeyboardEvent, PointerEvent};
 
 use super::scaled;
 use crate::app::browser;
 use crate::app::context::{use_run, use_timeline};
 
+/// The side of a button, with a margin for rounding, in CSS pixels.
+const TARGET_SIDE: f64 = 26.0;
+
+/// The distance within which the hit area of a handle can cover that of a marker, in pixels.
+const HANDLE_REACH: f64 = 40.0;
+
 /// An invisible button for each marker that the diagram shows.
 #[component]
-pub fn MarkerButtons() -> impl IntoView {
+pub fn MarkerButtons(
+    /// The CSS pixels for each pixel of the diagram's layout.
+    zoom: Memo<f64>,
+) -> impl IntoView {
     let focused = StoredValue::new(None);
-    (1..=Chain::MAX_STEPS).map(|number| view! { <MarkerButton number focused /> }).collect_view()
+    (1..=Chain::MAX_STEPS)
+        .map(|number| view! { <MarkerButton number zoom focused /> })
+        .collect_view()
 }
 
 /// Focuses the marker at a point of the viewport, if there is one. On a phone, the hit area of a
@@ -32,6 +44,7 @@ pub fn focus_marker_at(x: f64, y: f64) {
 #[component]
 fn MarkerButton(
     number: usize,
+    zoom: Memo<f64>,
     /// The number of the marker that has the focus. Its step returns when the pointer leaves another.
     focused: StoredValue<Option<usize>>,
 ) -> impl IntoView {
@@ -39,8 +52,20 @@ fn MarkerButton(
     let timeline = use_timeline();
 
     let style = move || {
-        let center = timeline.frame().diagram.markers.get(number - 1)?.area.center();
-        Some(format!("--x: {}; --y: {}", scaled(center.x), scaled(center.y)))
+        let diagram = &timeline.frame().diagram;
+        let side = TARGET_SIDE / zoom.get().min(1.0);
+        let center = *marker_targets(&diagram.markers, side).get(number - 1)?;
+        let mut style = format!("--x: {}; --y: {}", scaled(center.x), scaled(center.y));
+        for handle in &diagram.handle_positions {
+            let middle = handle.top + handle.height / 2.0;
+            if (handle.x - center.x).abs() < HANDLE_REACH
+                && (middle - center.y).abs() < HANDLE_REACH
+            {
+                let side = if handle.x < center.x { "left" } else { "right" };
+                style += &format!("; --{side}-handle: {}", scaled(handle.x));
+            }
+        }
+        Some(style)
     };
     let label = move || {
         style()?;

@@ -67,7 +67,7 @@ pub fn Timeline() -> impl IntoView {
         <div class=class aria-busy=aria_busy node_ref=container>
             {if cfg!(not(feature = "ssr")) {
                 // The handles come later, and so take precedence over a marker.
-                Either::Left(view! { <Canvas zoom /><MarkerButtons /> })
+                Either::Left(view! { <Canvas zoom /><MarkerButtons zoom /> })
             } else {
                 Either::Right(prerendered())
             }}

@@ -327,11 +327,16 @@ impl Story {
         let mut late_ms = (elapsed_ms + 1.0).min(self.duration_ms - 1.0);
 
         // At an axis break, the playhead passes seconds within one step.
-        if self.playhead_at(late_ms, axis).now.at > at {
+        let late = self.playhead_at(late_ms, axis);
+        if late.now.at > at {
             let mut early_ms = (elapsed_ms - SEARCH_STEP_MS).max(0.0);
             for _ in 0..BISECTIONS {
                 let middle_ms = f64::midpoint(early_ms, late_ms);
-                if is_early(self.playhead_at(middle_ms, axis)) {
+                let middle = self.playhead_at(middle_ms, axis);
+                // The playhead arrives at an event just before the caption of that event.
+                let awaits_caption =
+                    middle.keyframe < late.keyframe && self.keyframes[late.keyframe].at <= at;
+                if awaits_caption || is_early(middle) {
                     early_ms = middle_ms;
                 } else {
                     late_ms = middle_ms;

@@ -26,6 +26,9 @@ const LAST_RESORT_COST: f64 = 1e6;
 /// covers another shape, because it would otherwise point to the wrong event.
 const MAX_DISTANCE: f64 = 80.0;
 
+/// How often [`marker_targets`] moves each pair of targets apart.
+const SPREADING_ROUNDS: usize = 12;
+
 /// The marker of one step.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct StepMarker {
@@ -100,6 +103,31 @@ impl StepMarker {
         );
         [square(growth + 1.0, ColorRole::Background), square(growth, color), Shape::Text(number)]
     }
+}
+
+/// Returns the center of a square target of this `side` for each marker. The targets of neighbors
+/// move apart, so that each can be pressed, and none extends above the diagram.
+pub fn marker_targets(markers: &[StepMarker], side: f64) -> Vec<Point> {
+    let mut centers: Vec<Point> = markers.iter().map(|marker| marker.area.center()).collect();
+    // A move can push a target into a third one, by less in each round.
+    for _ in 0..SPREADING_ROUNDS {
+        for later in 0..centers.len() {
+            centers[later].y = centers[later].y.max(side / 2.0);
+            for earlier in 0..later {
+                let dx = centers[later].x - centers[earlier].x;
+                let dy = centers[later].y - centers[earlier].y;
+                let shift = (side - dx.abs().max(dy.abs())).max(0.0) / 2.0;
+                let (x, y) = if dx.abs() >= dy.abs() {
+                    (shift.copysign(dx), 0.0)
+                } else {
+                    (0.0, shift.copysign(dy))
+                };
+                centers[later] = centers[later].offset(x, y);
+                centers[earlier] = centers[earlier].offset(-x, -y);
+            }
+        }
+    }
+    centers
 }
 
 /// Returns how far a marker would rather move than cover what is in `area`, in pixels.

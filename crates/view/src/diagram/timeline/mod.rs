@@ -26,7 +26,7 @@ use frame::Frame;
 pub use handles::{Handle, HandleKind, HandlePosition, handles};
 pub use lanes::{Lane, Lanes, ServerLanes, StorageLanes};
 use locksim_analysis::Run;
-pub use markers::StepMarker;
+pub use markers::{StepMarker, marker_targets};
 pub use options::{ComparedRun, DrawOptions, Layout};
 use placement::{PlacedDrawing, place};
 

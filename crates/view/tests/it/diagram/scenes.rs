@@ -122,3 +122,20 @@ fn belief_keeps_its_distance_from_the_label_of_the_pause() {
     };
     assert!(!bounds("paused").intersects(bounds("thinks").inflated(3.0)));
 }
+
+#[test]
+fn targets_of_adjacent_markers_move_apart() {
+    use locksim_view::diagram::{Point, Rect, StepMarker, marker_targets};
+
+    let marker =
+        |number, x, y| StepMarker { number, area: Rect::around(Point::new(x, y), 8.0, 8.0) };
+    let markers = [
+        marker(1, 100.0, 8.0),
+        marker(2, 116.0, 8.0),
+        marker(3, 132.0, 8.0),
+        marker(4, 300.0, 50.0),
+    ];
+    let targets = marker_targets(&markers, 24.0);
+    let rounded: Vec<_> = targets.iter().map(|it| (it.x.round(), it.y.round())).collect();
+    assert_eq!(rounded, [(92.0, 12.0), (116.0, 12.0), (140.0, 12.0), (300.0, 50.0)]);
+}

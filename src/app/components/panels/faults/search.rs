@@ -37,6 +37,12 @@ pub fn Search() -> impl IntoView {
         }
         job.start(Requester::Url);
     }
+    // The request belongs to the run and the bounds for which the search was started.
+    Effect::new(move || {
+        if request().is_some() && job.state().is_none() {
+            url.update_view(|view| view.search = None);
+        }
+    });
     let request_error = move || {
         // The message says that the search uses the default bounds.
         if bounds.get() != defaults.get() {
