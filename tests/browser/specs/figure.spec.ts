@@ -117,7 +117,9 @@ test("only an offered duration has a handle, and Reset restores the author's run
   await page.goto("v1/?pause=3&renew=off&controls=pause");
   const reset = page.getByRole("button", { name: "Reset" });
   await expect(page.getByRole("slider")).toHaveAccessibleName("Duration of the fault");
-  await expect(page.getByRole("button").and(page.locator(":not(.reason *, .marker-button)"))).toHaveAccessibleName("Play");
+  await expect(page.getByRole("button").and(page.locator(":not(.reason *, .marker-button)"))).toHaveAccessibleName(
+    "Play",
+  );
   for (let presses = 0; presses < 4; presses++) await page.getByRole("slider").press("PageUp");
   await expect(caption(page)).toHaveText("B’s write is lost.");
   await reset.click();

@@ -59,7 +59,7 @@ test("the type declarations cover the attributes, the player and the events", ({
     `
     import "lock-simulator";
     import type {} from "lock-simulator/react";
-    <lock-simulator service="redis" pause={3} fence-reads mark loading="eager" ref={(it) => it?.player.seek(2)} />;
+    <lock-simulator service="redis" pause={3} fence-reads abort loading="eager" ref={(it) => it?.player.seek(2)} />;
     // @ts-expect-error
     <lock-simulator service="paxos" />;
     document.querySelector("lock-simulator")?.player.play();
@@ -69,7 +69,9 @@ test("the type declarations cover the attributes, the player and the events", ({
   const options = "--noEmit --strict --jsx react-jsx --module preserve --target es2022 --types react post.tsx".split(
     " ",
   );
-  const tsc = createRequire(import.meta.url).resolve("typescript/package.json").replace("package.json", "bin/tsc");
+  const tsc = createRequire(import.meta.url)
+    .resolve("typescript/package.json")
+    .replace("package.json", "bin/tsc");
   expect(spawnSync(process.execPath, [tsc, ...options], { cwd: outputDir, encoding: "utf8" })).toMatchObject({
     stdout: "",
     status: 0,

@@ -33,9 +33,11 @@ for (const { width, height } of COMMON_WINDOWS) {
     const isOnScreen = (it: Element) =>
       it.checkVisibility({ visibilityProperty: true }) && it.getBoundingClientRect().top < innerHeight;
     const controls = await Promise.all(
-      (await page.locator(".top a[href], #simulator :is(a, button, select, input, summary):not(.reason *, .marker-button)").all()).map(
-        (it) => it.evaluate(isOnScreen),
-      ),
+      (
+        await page
+          .locator(".top a[href], #simulator :is(a, button, select, input, summary):not(.reason *, .marker-button)")
+          .all()
+      ).map((it) => it.evaluate(isOnScreen)),
     );
     expect(controls.filter(Boolean).length).toBeLessThanOrEqual(MAX_CONTROLS);
     expect(errors).toEqual([]);

@@ -211,7 +211,7 @@ test("after random changes of service and scenario, the diagram equals that of a
     await menu.selectOption({ index: random(await menu.locator("option").count()) });
     await fresh.goto(page.url());
     for (const tab of [page, fresh]) await expect(caption(tab)).not.toContainText("…");
-    expect((await pixels(page)) === (await pixels(fresh)), page.url()).toBe(true);
+    await expect.poll(async () => (await pixels(page)) === (await pixels(fresh)), page.url()).toBe(true);
   }
 });
 

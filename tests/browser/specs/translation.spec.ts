@@ -75,6 +75,8 @@ async function* session(page: Page, url: string, onStarted = async () => {}) {
   await page.clock.install({ time: 0 });
   await page.goto(url);
   await expect(page.locator("#simulator:not(.waiting) :is(canvas, textarea)").first()).toBeVisible();
+  // Whether a new control in a skipped section counts as visible would depend on the timing of layout.
+  await page.addStyleTag({ content: "* { content-visibility: visible !important }" });
   await page.clock.pauseAt(600_000);
   await onStarted();
   let action = "open the page";

@@ -19,7 +19,10 @@ fn check_invariants(text: &str) -> Result<(), TestCaseError> {
         prop_assert!(message.ends_with('.') && message.chars().count() < 400, "{}", message);
     }
     let printed = query.print();
-    prop_assert!(needs_no_escaping(&printed), "{}", printed);
+    // An author's texts are the only values that are percent-encoded.
+    let is_text = |pair: &&str| pair.starts_with("names=") || pair.starts_with("heading=");
+    let mut others = printed.split('&').filter(|pair| !is_text(pair));
+    prop_assert!(others.all(needs_no_escaping), "{}", printed);
     let (reparsed, notices) = Query::parse(&printed);
     prop_assert_eq!(notices, Vec::new(), "{}", &printed);
     prop_assert_eq!(reparsed.run(), query.run(), "{}", &printed);

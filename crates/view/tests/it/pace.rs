@@ -138,13 +138,16 @@ fn each_step_adds_at_most_a_second_which_its_caption_gets() {
 
 #[test]
 fn each_step_of_the_first_page_has_a_caption_that_stays_a_second_longer() {
-    for query in ["", "storage=fencing", "service=redlock&scenario=clock-jump"] {
+    // So does the caption that introduces Redlock's majority.
+    for (query, concepts) in
+        [("", 0), ("storage=fencing", 0), ("service=redlock&scenario=clock-jump", 1)]
+    {
         let scene = Scene::new(resolve_query(query));
         let has_second_to_look = |keyframe: &&Keyframe| {
             keyframe.shortest_stay_ms() == reading_ms(&keyframe.caption) + 1_000.0
         };
         let count = scene.story().keyframes.iter().filter(has_second_to_look).count();
-        assert_eq!(count, scene.verdict.steps.len(), "{query}");
+        assert_eq!(count, scene.verdict.steps.len() + concepts, "{query}");
     }
 }
 

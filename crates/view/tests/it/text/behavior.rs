@@ -108,6 +108,10 @@ impl Subject<'_> {
         // A client also sends a release after a request for the lock that got no reply.
         let is_after_work = |at| Some(at) >= holder.released_at;
         failures.retain(|at| is_after_work(*at));
+        // One release can be lost in a partition as it leaves, and at other servers as it arrives.
+        let departures = failures.clone();
+        let latency = self.run.params().latency;
+        failures.retain(|at| !departures.iter().any(|sent| sent < at && *sent + latency == *at));
         // What fails after a delay may be the delayed release, which finds its server down.
         let is_later = |at: &&Time| delay_end.is_some_and(|end| end < **at);
         let later = failures.iter().filter(is_later).count();
@@ -125,7 +129,8 @@ impl Subject<'_> {
 }
 
 /// Runs with claims that few random ones have.
-const RARE: [&str; 14] = [
+const RARE: [&str; 15] = [
+    "service=redlock&scenario=custom&lease=3.25&pause=1&hold=2.3&client-a=works&faults=partition:A-redis1:work~0.3,drop:service:work~1.25:10.75",
     "service=kubernetes&scenario=delay&renew=on&latency=3092",
     "library=redsync&request-timeout=0.5&request-retries=0&renew-retry=prompt&nodes=5&workload=leader&scenario=custom&retry=20000&faults=stop:A:3,crash:redis5:0",
     "lease=1.079504&pause=1.75&check=on&abort=on&work=1.75&latency=179.882&jitter=95&worst-backoff=on",
