@@ -32,9 +32,7 @@ pub enum Kind {
     #[regex(r"--[a-z][a-z-]*")]
     Flag,
     /// A string literal, with its quotes.
-    #[regex("[\"'`]", finish_string)]
-    #[token("\"\"\"", finish_string)]
-    #[token("'''", finish_string)]
+    #[regex("[\"'`]|\"\"\"|'''", finish_string)]
     Text,
     #[regex(r"//|/\*|#", skip_comment)]
     #[regex(r"->|::|:=|=>|[=!<>+*/-]=|\+\+|--|\*\*|\.\.\.|\?\?|\?\.|\|\|")]

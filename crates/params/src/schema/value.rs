@@ -17,7 +17,6 @@ use crate::{Heading, Keyword, Names, faults, ranges, typed_number};
 
 /// The parsed value of a URL parameter.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::large_enum_variant, reason = "values are short-lived")]
 pub enum Value {
     /// A keyword, such as one of the alternatives of a [`ValueKind::Choice`].
     Keyword(&'static str),

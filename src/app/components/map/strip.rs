@@ -111,11 +111,7 @@ pub fn StripSlider(
     };
 
     let width = RwSignal::new(0.0);
-    browser::track_size(element, move |strip| {
-        // The labels are laid out at their usual size, but a slide has larger ones.
-        let enlargement = browser::diagram_scale(strip) * 16.0 / f64::from(LABEL_FONT_SIZE);
-        width.set(f64::from(strip.client_width().max(1)) / enlargement);
-    });
+    browser::track_size(element, move |strip| width.set(layout_width(strip)));
     let text =
         move |describe: &dyn Fn(&StripLayout) -> String| layout.read().as_ref().map(describe);
     let axis_end = move || map.get().map(|map| map.axis_end).unwrap_or_default();
@@ -144,6 +140,13 @@ pub fn StripSlider(
         </div>
         <span id=description hidden>{move || text(&|layout| describe_strip(&layout.strip))}</span>
     }
+}
+
+/// Returns the width for which a strip's labels are laid out. They have their usual size there, but a
+/// slide has larger ones.
+fn layout_width(strip: &web_sys::Element) -> f64 {
+    let enlargement = browser::diagram_scale(strip) * 16.0 / f64::from(LABEL_FONT_SIZE);
+    f64::from(strip.client_width().max(1)) / enlargement
 }
 
 /// Returns whether the page allows the runs at the first and the last stop of a strip.

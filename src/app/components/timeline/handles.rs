@@ -18,19 +18,11 @@ pub fn Handle(kind: HandleKind) -> impl IntoView {
     let timeline = use_timeline();
     let resizer = use_resizer();
 
-    let label = match kind {
-        HandleKind::Lease => "Lease duration",
-        HandleKind::Pause => "Duration of the fault",
-    };
     let (min, max, step) = slider_range(kind);
     let duration = move || duration_of(&url.query().params, kind);
     let position = move || {
         let positions = &timeline.frame().diagram.handle_positions;
         positions.iter().copied().find(|position| position.handle.kind == kind)
-    };
-    let style = move || {
-        let HandlePosition { x, top, height, .. } = position()?;
-        Some(grip_style(x, Lane { top, height }))
     };
 
     // The pointer's x position in the diagram.
@@ -112,13 +104,13 @@ pub fn Handle(kind: HandleKind) -> impl IntoView {
             class="drag-handle"
             data-handle=kind.key().name
             role="slider"
-            aria-label=label
+            aria-label=label(kind)
             aria-valuemin=min.to_string()
             aria-valuemax=max.to_string()
             aria-valuenow=move || duration().to_string()
             aria-valuetext=move || format!("{} seconds", duration())
             hidden=move || position().is_none()
-            style=style
+            style=move || position().map(handle_style)
             on:pointerdown=on_down
             on:pointermove=on_move
             on:pointerup=on_up
@@ -128,4 +120,15 @@ pub fn Handle(kind: HandleKind) -> impl IntoView {
             on:blur=on_blur
         ></button>
     }
+}
+
+fn label(kind: HandleKind) -> &'static str {
+    match kind {
+        HandleKind::Lease => "Lease duration",
+        HandleKind::Pause => "Duration of the fault",
+    }
+}
+
+fn handle_style(HandlePosition { x, top, height, .. }: HandlePosition) -> String {
+    grip_style(x, Lane { top, height })
 }
