@@ -13,7 +13,7 @@ use web_sys::js_sys::Function;
 /// Fails if the code for the components cannot be fetched.
 #[wasm_bindgen]
 pub async fn load_components() -> Result<Components, JsError> {
-    app::load_components().await.map(Components).map_err(|error| JsError::new(&error.to_string()))
+    app::load_components().await.map(Components).map_err(js_error)
 }
 
 /// Previews the run in the URL while the components load. Returns whether a preview was shown.
@@ -42,7 +42,11 @@ impl Components {
 /// Fails if the code for the request cannot be fetched.
 #[wasm_bindgen]
 pub async fn handle_message(message: String) -> Result<String, JsError> {
-    app::handle_message(&message).await.map_err(|error| JsError::new(&error.to_string()))
+    app::handle_message(&message).await.map_err(js_error)
+}
+
+fn js_error(error: impl std::fmt::Display) -> JsError {
+    JsError::new(&error.to_string())
 }
 
 fn main() {}
