@@ -26,7 +26,8 @@ pub fn any_window(path: &Path, is_match: impl Fn(&str) -> bool) -> io::Result<bo
     file.by_ref().take(HEAD_LEN).read_to_end(&mut window)?;
     if window.contains(&0) && Encoding::for_bom(&window).is_none() {
         // It may be UTF-16 without a mark, whose comment must not be dropped in silence.
-        window.retain(|byte| *byte != 0 && byte.is_ascii());
+        // Without escapes, the rest is plain ASCII, whose encoding takes no time to guess.
+        window.retain(|byte| !matches!(byte, 0 | 0x1b | 0x80..));
         return Ok(is_match(&decode(&window)));
     }
 
