@@ -14,7 +14,6 @@ use locksim_model::{
 };
 
 use super::durations::{parse_duration, print_duration};
-use super::notice::Notice;
 use super::ranges;
 use crate::Keyword;
 
@@ -88,14 +87,16 @@ const SERVER: &str = "redis";
 const STORAGE: &str = "storage";
 
 /// An entry that a fault list leaves out.
-enum Rejection<'a> {
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Rejection<'a> {
     /// A malformed entry or one that is out of range, with its position from 1.
     Invalid(usize, &'a str),
     /// The first entry that no longer fits.
     OverLimit,
 }
 
-fn parse_entries(text: &str) -> (FaultList, Vec<Rejection<'_>>) {
+/// Parses a fault list, and returns the entries that are invalid or exceed its capacity too.
+pub fn parse(text: &str) -> (FaultList, Vec<Rejection<'_>>) {
     let mut list = FaultList::default();
     let mut rejections = Vec::new();
     for (index, entry) in text.split(',').enumerate().filter(|(_, entry)| !entry.is_empty()) {
@@ -112,14 +113,9 @@ fn parse_entries(text: &str) -> (FaultList, Vec<Rejection<'_>>) {
     (list, rejections)
 }
 
-/// Parses a fault list, with notices for the entries that are invalid or exceed its capacity.
-pub fn parse(text: &str) -> (FaultList, Vec<Notice>) {
-    let (list, rejections) = parse_entries(text);
-    let notice = |rejection: &Rejection| match *rejection {
-        Rejection::Invalid(position, entry) => Notice::invalid_fault(position, entry),
-        Rejection::OverLimit => Notice::TooManyFaults,
-    };
-    (list, rejections.iter().map(notice).collect())
+/// Returns the sentence that states how many faults a list can have.
+pub(crate) fn describe_limit() -> String {
+    format!("A run can have at most {} faults.", FaultList::MAX)
 }
 
 /// Parses a fault list and checks it against `setup`.
@@ -129,10 +125,10 @@ pub fn parse(text: &str) -> (FaultList, Vec<Notice>) {
 /// Returns one message for each entry that is invalid or targets a client or server that is not
 /// part of the run.
 pub fn parse_for_setup(text: &str, setup: &Setup) -> Result<FaultList, Vec<String>> {
-    let (list, rejections) = parse_entries(text);
+    let (list, rejections) = parse(text);
     let invalid = rejections.iter().map(|rejection| match rejection {
         Rejection::Invalid(position, entry) => format!("Invalid entry {position}: {entry}."),
-        Rejection::OverLimit => Notice::TooManyFaults.message(),
+        Rejection::OverLimit => describe_limit(),
     });
     let missing = list.iter().filter(|fault| !setup.supports_fault(fault)).map(|fault| {
         let fault = print_fault(fault);
@@ -352,10 +348,7 @@ mod tests {
         assert_eq!(print(&list), "pause:A:1:2");
         let expected =
             [(2, "pause:F:1:2"), (3, "nonsense"), (5, "crash:A:1:1"), (6, "failover:A:1")];
-        assert_eq!(
-            invalid,
-            expected.map(|(position, entry)| Notice::invalid_fault(position, entry))
-        );
+        assert_eq!(invalid, expected.map(|(position, entry)| Rejection::Invalid(position, entry)));
     }
 
     #[test]
@@ -384,7 +377,7 @@ mod tests {
             assert_eq!(parse(text).1.len(), 1, "{text}");
         }
         let many = vec!["crash:A:1"; 18].join(",");
-        assert_eq!(parse(&many).1, [Notice::TooManyFaults]);
+        assert_eq!(parse(&many).1, [Rejection::OverLimit]);
     }
 
     #[test]

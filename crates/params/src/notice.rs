@@ -2,9 +2,9 @@
 
 use std::fmt;
 
-use locksim_model::{FaultList, ServiceKind, StorageCheckKind};
+use locksim_model::{ServiceKind, StorageCheckKind};
 
-use super::faults;
+use super::faults::{self, Rejection};
 use super::schema::{COMPARE, STORAGE};
 use super::validation::Conflict;
 use crate::Keyword;
@@ -100,8 +100,13 @@ impl Notice {
         Notice::UnknownKey { key: quotable(key), intended }
     }
 
-    pub(super) fn invalid_fault(position: usize, entry: &str) -> Notice {
-        Notice::InvalidFault { position, entry: quotable(entry) }
+    pub(super) fn rejected_fault(rejection: Rejection) -> Notice {
+        match rejection {
+            Rejection::Invalid(position, entry) => {
+                Notice::InvalidFault { position, entry: quotable(entry) }
+            }
+            Rejection::OverLimit => Notice::TooManyFaults,
+        }
     }
 
     /// Returns the notice for an invalid value. `fallback` is the replacement value, or an empty
@@ -175,7 +180,7 @@ impl Notice {
                 "Invalid entry {position} in faults: {entry}. Expected {}.",
                 faults::describe_syntax()
             ),
-            Notice::TooManyFaults => format!("A run can have at most {} faults.", FaultList::MAX),
+            Notice::TooManyFaults => faults::describe_limit(),
             Notice::MissingFaultTarget { entry } => {
                 format!("The fault {entry} targets a client or server that is not in this run.")
             }

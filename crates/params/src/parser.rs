@@ -57,9 +57,9 @@ impl QueryParser {
     pub fn parse_key(&mut self, key: &'static Key, text: &str) {
         self.mark_seen(key.name);
         if let ValueKind::Faults = key.kind {
-            let (list, notices) = faults::parse(text);
+            let (list, rejections) = faults::parse(text);
             (key.set)(&mut self.query, Value::Faults(list));
-            self.notices.extend(notices);
+            self.notices.extend(rejections.into_iter().map(Notice::rejected_fault));
             return;
         }
         if let ValueKind::Controls = key.kind {
