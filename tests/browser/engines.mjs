@@ -291,6 +291,8 @@ for (const name of (process.env.ENGINES ?? "firefox,webkit").split(",")) {
 
     const solveWithPause = async (seconds) => {
       const duration = await find("input[aria-label='Duration in seconds']");
+      // WebKit lets a frame from another origin take the focus only after a press.
+      await duration.click();
       await duration.sendKeys(Key.chord(Key.CONTROL, "a"));
       await duration.sendKeys(seconds, Key.ENTER);
       await expectText(".cap", "Solved.");
