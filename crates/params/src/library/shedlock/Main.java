@@ -237,6 +237,7 @@ public class Main {
      * ShedLock identifies owners by hostname, which it keeps in a final field. Both
      * clients run on one host here, so each overwrites the field.
      */
+    @SuppressWarnings("removal") // No supported API sets a static final field.
     private static void setHostname(String name) throws ReflectiveOperationException {
         Utils.getHostname(); // The class must be initialized first.
         Field instance = Unsafe.class.getDeclaredField("theUnsafe");
