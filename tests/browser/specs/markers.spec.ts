@@ -34,6 +34,8 @@ for (const size of COMMON_WINDOWS) {
     await page.mouse.move(0, 0);
     await expect(shownStep(page)).toHaveCount(0);
     await expect(page.locator("html")).not.toHaveAttribute("data-playback");
+    for (const marker of await markers(page).all()) await marker.focus();
+    expect(await layout(page)).toEqual(before);
   });
 }
 
