@@ -137,7 +137,10 @@ pub async fn install_dependencies(sources: &ClientSources) -> Result<PathBuf> {
     let mut manifest = sources.clone();
     manifest.files.retain(|name, _| manifests.contains(&name.as_str()));
     cached_dir(&manifest, async |draft| {
-        run_to_completion(Command::new(program).args(arguments).current_dir(draft)).await
+        let mut installer = Command::new(program);
+        installer.args(arguments).current_dir(draft);
+        // npm would leave a cache in the temporary directory, where the janitor does not clean up.
+        run_to_completion(installer.env("NODE_DISABLE_COMPILE_CACHE", "1")).await
     })
     .await
 }
