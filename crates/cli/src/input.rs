@@ -4,10 +4,17 @@ use std::io::{self, Read};
 
 use chardetng::{EncodingDetector, Iso2022JpDetection, Utf8Detection};
 
+/// The largest number of bytes from which an encoding is guessed.
+const SAMPLE_LEN: usize = 1 << 16;
+
 /// Decodes `bytes` as a browser decodes a local file. Each line of the result ends with `\n`.
 pub fn decode(bytes: &[u8]) -> String {
+    // The detector is slow, and ASCII tells it nothing.
+    let lines =
+        bytes.split_inclusive(|byte| matches!(byte, b'\n' | b'\r')).filter(|line| !line.is_ascii());
+    let sample: Vec<u8> = lines.flatten().copied().take(SAMPLE_LEN).collect();
     let mut detector = EncodingDetector::new(Iso2022JpDetection::Deny);
-    detector.feed(bytes, true);
+    detector.feed(&sample, sample.len() < SAMPLE_LEN);
     let (text, ..) = detector.guess(None, Utf8Detection::Allow).decode(bytes);
     if text.contains('\r') { text.replace("\r\n", "\n").replace('\r', "\n") } else { text.into() }
 }

@@ -22,7 +22,7 @@ use locksim_model::fault::SearchTier;
 use locksim_model::search::{Bounds, FaultKinds, Search};
 use locksim_model::{FaultKind, Property};
 use locksim_params::search::{parse_kinds, parse_max_faults, parse_property};
-use locksim_params::{KEYS, Keyword, Query, ResolvedQuery, extract_query, percent_encode};
+use locksim_params::{KEYS, Keyword, Query, ResolvedQuery, extract_query, percent_encode, schema};
 use locksim_view::course::Exercise;
 use locksim_view::diagram;
 use locksim_view::diagram::{Diagram, Placement, Scene, Theme, svg_file};
@@ -131,13 +131,17 @@ impl Settings {
     }
 }
 
-/// Returns the query string of one argument. One with a space is typed and not a URL, so only an `&`
-/// before a key ends a setting in it.
+/// Returns the query string of one argument. One with a space or a `#` is typed unless it is a URL, so
+/// only an `&` before a key ends a setting in it.
 fn query_of(argument: &str) -> String {
-    if !argument.contains(' ') {
+    let is_url = argument.split('=').next().is_some_and(|start| start.contains('?'));
+    if is_url || !argument.contains([' ', '#']) {
         return setting_of(argument);
     }
-    let is_key = |name: &str| KEYS.iter().any(|key| key.name == name);
+    let is_key = |name: &str| {
+        [schema::COMPARE, schema::FENCING_ALIAS].contains(&name)
+            || KEYS.iter().any(|key| key.name == name)
+    };
     let mut settings = Vec::<String>::new();
     for part in argument.split('&') {
         let starts_setting = part.split_once('=').is_some_and(|(name, _)| is_key(name));

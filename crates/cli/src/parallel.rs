@@ -13,8 +13,12 @@ const MAX_THREADS: usize = 8;
 const STACK_SIZE: usize = 8 << 20;
 
 /// Sets up the threads that parallel iterators use.
-pub fn init() {
+///
+/// # Errors
+///
+/// Returns a message if the threads cannot be started.
+pub fn init() -> Result<(), String> {
     let count = thread::available_parallelism().map_or(1, NonZero::get).min(MAX_THREADS);
-    // This fails only if no thread can be started, which the first iterator then reports.
-    let _ = ThreadPoolBuilder::new().num_threads(count).stack_size(STACK_SIZE).build_global();
+    let pool = ThreadPoolBuilder::new().num_threads(count).stack_size(STACK_SIZE);
+    pool.build_global().map_err(|error| format!("cannot start {count} threads: {error}"))
 }

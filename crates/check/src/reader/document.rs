@@ -104,21 +104,29 @@ pub fn read(text: &str) -> Result<Document, ReadError> {
 
 /// Returns whether `text`, in which `locks` were found, is a diff.
 fn is_diff(text: &str, locks: &[FoundLock]) -> bool {
-    let mut pairs = text.lines().zip(text.lines().skip(1));
-    let starts_change = |(line, next): (&str, &str)| {
-        line.starts_with("@@ -") || (line.starts_with('-') && next.starts_with('+'))
-    };
-    if !pairs.any(starts_change) {
+    // A quoted or indented diff has the same margin on each line.
+    let hunk = text.lines().find_map(|line| line.split_once("@@ -"));
+    let margin = hunk.map_or("", |(margin, _)| margin);
+    let lines = || text.lines().map(|line| line.strip_prefix(margin).unwrap_or(line));
+    let has_change = lines()
+        .zip(lines().skip(1))
+        .any(|(line, next)| line.starts_with('-') && next.starts_with('+'));
+    if hunk.is_none() && !has_change {
         return false;
     }
 
-    // A source file may have a diff in a string, which then changes none of its locks.
-    let changes_lock = (1..).zip(text.lines()).any(|(number, line)| {
+    // Git's colors start a removed line.
+    let is_colored = hunk.is_some() && text.contains("\u{1b}[31m-");
+    // A source file or a script may have a diff in a string, which then changes none of its locks.
+    let changes_lock = (1..).zip(lines()).any(|(number, line)| {
         line.starts_with(['-', '+']) && locks.iter().any(|lock| lock.lines.contains(&number))
     });
+    let first = lines().next().unwrap_or_default();
     let has_header =
-        ["diff ", "--- ", "From ", "commit "].iter().any(|start| text.starts_with(start));
-    changes_lock || has_header || file_dialect(text).is_none()
+        ["diff ", "--- ", "From ", "commit ", "@@ -"].iter().any(|start| first.starts_with(start));
+    let is_program = text.starts_with("#!") || file_dialect(text).is_some();
+    let is_embedded = is_program && !changes_lock;
+    is_colored || has_header || !is_embedded
 }
 
 /// Returns whether `part`, a piece of a text that is too long to read, has a lock. The piece may

@@ -5,7 +5,7 @@ use std::io::{self, Read};
 use std::path::{MAIN_SEPARATOR, Path, PathBuf, absolute};
 
 use ignore::gitignore::Gitignore;
-use locksim_check::reader::{self, Document, MAX_TEXT_LEN, ReadError, has_comment, has_lock};
+use locksim_check::reader::{MAX_TEXT_LEN, ReadError, has_comment, has_lock};
 use locksim_check::scan::{Message, SourceFile, Sources};
 use locksim_params::printable;
 use rayon::prelude::*;
@@ -18,7 +18,7 @@ use crate::input::read_text;
 enum FileError {
     Unreadable(io::Error),
     Refused(ReadError),
-    /// The text, whose NUL characters hide something, or which has nothing else that a scan uses.
+    /// The text, which has NUL characters.
     NotText(String),
 }
 
@@ -168,21 +168,10 @@ fn parse(
     reader: io::Result<impl Read>,
 ) -> Result<SourceFile, FileError> {
     let text = text_of(reader)?;
-    let file = SourceFile::read(&name_of(path), &with_slashes(own_path), &text);
-    let is_whole = |file: &SourceFile| file.is_relevant() && !has_hidden_part(file);
-    if text.contains('\0') && !file.as_ref().is_ok_and(is_whole) {
+    if text.contains('\0') {
         return Err(FileError::NotText(text));
     }
-    file.map_err(FileError::Refused)
-}
-
-/// Returns whether NUL characters hide a lock or a comment in `file`. PowerShell's `>>` appends
-/// UTF-16 to any file.
-fn has_hidden_part(file: &SourceFile) -> bool {
-    let count =
-        |found: &Document| found.locks.len() + found.others.len() + found.stray_comments.len();
-    let revealed = reader::read(&file.text.replace('\0', ""));
-    !revealed.is_ok_and(|revealed| count(&revealed) <= count(&file.document))
+    SourceFile::read(&name_of(path), &with_slashes(own_path), &text).map_err(FileError::Refused)
 }
 
 fn text_of(reader: io::Result<impl Read>) -> Result<String, FileError> {

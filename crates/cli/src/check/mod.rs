@@ -74,10 +74,10 @@ pub fn check(args: &CheckArgs) -> ExitCode {
         args.arguments.iter().partition(|argument| is_path(argument));
     let paths: Vec<&Path> = paths.into_iter().map(Path::new).collect();
 
-    let status = match scan_options(args, &pairs) {
+    let threads = parallel::init().map_err(Message::Error);
+    let status = match threads.and_then(|()| scan_options(args, &pairs)) {
         Ok(options) if paths.is_empty() => print(args, &ScanResult::of_pairs(&options)),
         Ok(options) => {
-            parallel::init();
             let mut sources = files::read(&paths, &args.exclude);
             let mut scan = ScanResult::of_files(&options, &mut sources);
             add_diffs(&mut scan.locks, &paths);

@@ -10,12 +10,13 @@ use super::links;
 const MAX_TITLE_ROWS: usize = 20;
 
 /// The words of which the title of a column with names has one.
-const NAME_WORDS: &str = "name surname firstname lastname fullname vorname nachname nom prénom \
-                          nombre apellido nome naam 姓名 氏名";
+const NAME_WORDS: &str = "name surname forename firstname lastname fullname vorname nachname \
+                          familienname nom prénom nombre apellido apellidos nome cognome sobrenome \
+                          naam voornaam achternaam 姓名 氏名";
 
 /// The other words that such a title may have, unlike "File name" or "User name".
 const NAME_QUALIFIERS: &str = "first middle last given family full and student s your what is \
-                               please enter";
+                               please enter preferred vor und complet de famille et completo y";
 
 /// The other words by which a header is recognized.
 const HEADER_WORDS: &str = "student students timestamp email e mail address id exercise exercises link links \
@@ -38,10 +39,8 @@ impl Header {
         for delimiter in *b",;\t" {
             let records = reader(text, delimiter).into_records().take(MAX_TITLE_ROWS).flatten();
             for (index, titles) in (0..).zip(records) {
-                // A title may have a link too, as an example.
-                let has_link = titles.iter().any(|cell| links::queries(cell).next().is_some());
-                let has_title = titles.iter().any(if has_link { is_name_title } else { is_title });
-                if titles.len() > 1 && has_title {
+                let has_link = titles.iter().any(has_solution);
+                if is_header(&titles) {
                     candidates.push(Header::new(delimiter, index, titles));
                 }
                 if has_link {
@@ -58,8 +57,7 @@ impl Header {
     }
 
     fn new(delimiter: u8, index: u64, titles: StringRecord) -> Header {
-        let rules: [fn(&str) -> bool; 3] =
-            [is_name_title, starts_as_name_title, |title| words(title).eq(["student"])];
+        let rules: [fn(&str) -> bool; 3] = [is_name_title, is_student_title, starts_as_name_title];
         let columns = |is_match: fn(&str) -> bool| -> Vec<usize> {
             (0..titles.len()).filter(|column| is_match(&titles[*column])).collect()
         };
@@ -109,18 +107,40 @@ pub fn reader(text: &str, delimiter: u8) -> Reader<&[u8]> {
     builder.delimiter(delimiter).has_headers(false).flexible(true).from_reader(text.as_bytes())
 }
 
-/// Returns whether `text` has only the words of a column's title, unlike "no answer".
-pub fn is_title(text: &str) -> bool {
-    words(text).all(|word| is_among(&word, &[NAME_WORDS, NAME_QUALIFIERS, HEADER_WORDS]))
-        && words(text).any(|word| is_among(&word, &[NAME_WORDS, HEADER_WORDS]))
+/// Returns whether `row` is a header. A single title, such as "email", may be a student's answer.
+fn is_header(row: &StringRecord) -> bool {
+    // A title may have a link as an example, but not in place of its words.
+    let is_answer = |cell: &str| has_solution(cell) && links::before_links(cell).trim().is_empty();
+    let has_names = row.iter().any(|cell| is_name_title(cell) || is_student_title(cell));
+    let has_titles =
+        row.iter().filter(|cell| is_title(cell)).count() > 1 && !row.iter().any(has_solution);
+    row.len() > 1 && !row.iter().any(is_answer) && (has_names || has_titles)
 }
 
+fn has_solution(cell: &str) -> bool {
+    links::queries(cell).next().is_some()
+}
+
+/// Returns whether `text` has only the words of a column's title, unlike "no answer" or "Student 1".
+pub fn is_title(text: &str) -> bool {
+    let is_pseudonym = words(text).eq(["student"]) && !is_student_title(text);
+    words(text).all(|word| is_among(&word, &[NAME_WORDS, NAME_QUALIFIERS, HEADER_WORDS]))
+        && words(text).any(|word| is_among(&word, &[NAME_WORDS, HEADER_WORDS]))
+        && !is_pseudonym
+}
+
+fn is_student_title(title: &str) -> bool {
+    words(title).eq(["student"]) && !title.contains(char::is_numeric)
+}
+
+/// Returns whether `title` is one such as "Last name" or "First name (as on your ID)".
 fn is_name_title(title: &str) -> bool {
+    let title = title.split('(').next().unwrap_or(title);
     words(title).all(|word| is_among(&word, &[NAME_WORDS, NAME_QUALIFIERS]))
         && starts_as_name_title(title)
 }
 
-/// Returns whether `title` is one such as "Your name (required)".
+/// Returns whether `title` is one such as "Your name, in capitals".
 fn starts_as_name_title(title: &str) -> bool {
     let subject = words(title).find(|word| !is_among(word, &[NAME_QUALIFIERS]));
     subject.is_some_and(|word| is_among(&word, &[NAME_WORDS]))

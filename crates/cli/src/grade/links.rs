@@ -43,8 +43,12 @@ pub fn queries(mut text: &str) -> impl Iterator<Item = String> {
             let mut ends: Vec<usize> =
                 commas.filter(|at| start + at > key).take(FaultList::MAX + 1).collect();
             ends.push(link.len());
-            let is_valid =
-                |end: &usize| query_of(&link[..*end]).is_some_and(|query| parse(&query).is_ok());
+            let is_valid = |end: &usize| {
+                // More pairs show that the link goes on after a mistake, unless they are another's.
+                let rest = &link[*end..];
+                let goes_on = rest.contains('&') && rest.contains('=') && find_key(rest).is_none();
+                !goes_on && query_of(&link[..*end]).is_some_and(|query| parse(&query).is_ok())
+            };
             let end = match ends[..] {
                 [only] => only,
                 _ => ends.into_iter().rfind(is_valid).unwrap_or(link.len()),

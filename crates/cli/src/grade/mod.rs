@@ -25,7 +25,7 @@ const MAX_MEGABYTES: usize = 32;
 /// Grades the submissions in `file`. `assigned` lists the exercises that count, and an empty list
 /// means all of them.
 pub fn grade(file: &Path, assigned: &[u8]) -> ExitCode {
-    let homework = match read(file) {
+    let homework = match parallel::init().and_then(|()| read(file)) {
         Ok(homework) => homework,
         Err(message) => {
             print_message(&format!("error: {message}"));
@@ -37,7 +37,6 @@ pub fn grade(file: &Path, assigned: &[u8]) -> ExitCode {
         numbers => numbers.iter().copied().collect(),
     };
 
-    parallel::init();
     let gradebook = Gradebook::of(&homework.rows);
     for notice in homework.notices.iter().chain(&gradebook.notices()) {
         print_message(&format!("notice: {notice}"));

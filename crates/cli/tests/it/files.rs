@@ -83,13 +83,23 @@ fn diff_is_refused_but_code_that_contains_one_is_not() {
     let change = "-with r.lock('b', timeout=300):\n+with r.lock('b', timeout=30):\n";
     let whole = format!("--- a/b.py\n+++ b/b.py\n@@ -1,2 +1,2 @@\n import redis\n{change}");
     let by_hand = format!("import redis\n{change}");
-    for diff in [&whole, &by_hand, change] {
+    let with_margin =
+        |margin| whole.lines().flat_map(|line| [margin, line, "\n"]).collect::<String>();
+    let colored = whole
+        .replace("\n@@", "\n\u{1b}[36m@@")
+        .replace("\n-", "\n\u{1b}[31m-")
+        .replace("\n+", "\n\u{1b}[32m+")
+        .replace("--- a", "\u{1b}[1m--- a");
+    for diff in [&whole, &by_hand, change, &with_margin("    "), &with_margin("> "), &colored] {
         let output = check_beside_passing("b.diff", diff.as_bytes(), "b.diff");
         assert_eq!((output.status.code(), text(&output.stdout)), (Some(2), ""));
         assert!(text(&output.stderr).contains("The text is a diff"), "{output:?}");
     }
     let code = format!("{FAILING}PATCH = \"\"\"\n@@ -1 +1 @@\n-a\n+b\n\"\"\"\n");
     assert_eq!(check_beside_passing("b.py", code.as_bytes(), "b.py").status.code(), Some(1));
+    let script =
+        "#!/bin/sh\npatch -p1 <<EOF\n@@ -1 +1 @@\n-a\n+b\nEOF\nredis-cli SET lock a NX EX 30\n";
+    assert_eq!(check_beside_passing("b.sh", script.as_bytes(), "b.sh").status.code(), Some(0));
 }
 
 #[test]

@@ -103,6 +103,12 @@ fn line_has_a_name_and_then_links_amid_prose() {
 }
 
 #[test]
+fn mistake_after_a_comma_in_a_link_is_named() {
+    let output = grade(&with_links("Ann @8&seed=1").replace("crash", "crsh"));
+    assert!(text(&output.stdout).contains("crsh"), "{output:?}");
+}
+
+#[test]
 fn link_that_a_mail_filter_has_wrapped_counts() {
     let wrap = |link: &str| {
         let encoded: String = form_urlencoded::byte_serialize(link.as_bytes()).collect();
@@ -125,6 +131,12 @@ fn table_takes_the_name_from_its_column() {
         "Student,Links\nAnn Lee,@1 @8",
         "Exercise 1,Exercise 8,Name\n@1,@8,Ann Lee",
         "Timestamp,Your name (required),Links\n2027-01-05,Ann Lee,@1 @8",
+        "Forename,Surname,Links\nAnn,Lee,@1 @8",
+        "Preferred name,Last name,Links\nAnn,Lee,@1 @8",
+        "First name (as on ID),Last name,Links\nAnn,Lee,@1 @8",
+        "Zeitstempel;Vorname;Familienname;Lösung\n5.1.2027;Ann;Lee;@1 @8",
+        "Horodateur,Nom complet,Liens\n5/1/2027,Ann Lee,@1 @8",
+        "Timestamp,Name of your tutor,Student,Links\n2027-01-05,Dr X,Ann Lee,@1 @8",
         "Timestamp,Name,Links such as @2\n2027-01-05,Ann Lee,@1 @8",
     ] {
         assert_full_score(table, "Ann Lee");
@@ -139,6 +151,13 @@ fn similar_names_stay_apart() {
         let expected = ["Müller: 1", "Möller: 1", "Ann Lee: 1", "Ann Roe: 1"];
         assert_eq!(scores(&grade_bytes(&content, "1,8")), expected);
     }
+}
+
+#[test]
+fn encoding_is_guessed_from_names_anywhere_in_the_file() {
+    let homework = with_links(&format!("{}Müller @1\nMöller @8", "Ann @1\n".repeat(2_000)));
+    let output = grade_bytes(&encoding_rs::WINDOWS_1252.encode(&homework).0, "1,8");
+    assert_eq!(scores(&output), ["Ann: 1", "Müller: 1", "Möller: 1"]);
 }
 
 #[test]
@@ -167,6 +186,10 @@ fn student_without_a_link_is_not_taken_for_a_header() {
         assert_eq!(output.status.code(), Some(1));
     }
     assert_eq!(scores(&grade(&format!("Ann: {}\nBob @1", "sorry ".repeat(50)))).len(), 2);
+
+    assert_eq!(scores(&grade("Student 1,no\nStudent 2,@1")), ["Student 1,no: 0", "Student 2: 1"]);
+    assert_eq!(scores(&grade("Ann,\nBob,email\nCy,@1")), ["Ann: 0", "Bob,email: 0", "Cy: 1"]);
+    assert_eq!(scores(&grade("Name:\tAnn\t@1\nName:\tBob\t@8")), ["Name: Ann: 1", "Name: Bob: 1"]);
 
     let output = grade("Email,Links\nann@example.org,@1 @8");
     assert_eq!(scores(&output), ["ann@example.org: 2"]);

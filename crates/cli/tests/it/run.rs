@@ -177,6 +177,13 @@ fn typed_heading_may_share_argument_with_other_settings() {
     {
         assert_eq!(stdout_of("run", &[joined]), separate, "{joined}");
     }
+    for settings in [
+        ["heading=Lost invoice", "fencing=on"],
+        ["names=A:web 1", "compare=storage:fencing"],
+        ["pause=3", "heading=#42"],
+    ] {
+        assert_eq!(stdout_of("run", &[&settings.join("&")]), stdout_of("run", &settings));
+    }
 }
 
 #[test]
