@@ -102,7 +102,7 @@ export interface Keys {
   "retry"?: string | number;
   /** The number of attempts after which a Redis, Redlock or ShedLock client gives up. It does not apply with `once`. */
   "tries"?: string | number;
-  /** How long a Redis client waits for the lock before it gives up, in seconds. With `auto`, there is no time limit. A scheduled job then waits only with redis-py or Redisson, or if it has several `tries`. */
+  /** How long a Redis client waits for the lock before it gives up, in seconds. With `auto`, there is no time limit. A scheduled job then waits only with redis-py or Redisson, or if it has several `tries`. A job with Curator or etcd’s Go client waits too unless this is 0, which the checker reports but no run shows. */
   "max-wait"?: string | number;
   /** Whether a scheduled job on Redis or Redlock also sets a Redis key for each scheduled run, and never deletes that key. Laravel’s `onOneServer()` keeps such a key for an hour. */
   "once"?: boolean | "on" | "off";
@@ -168,7 +168,7 @@ export interface Keys {
   compare?: string;
   /** Sets several keys at once, in the same format as a simulator URL. Other attributes override it. */
   query?: string | number;
-  /** The name of the figure, used by screen readers and shown while it loads. Defaults to the text of the link inside the element, or else to a list of its keys. */
+  /** The name of the figure, used by screen readers and shown while it loads. Defaults to its `heading`, to the text of the link inside the element, or else to a list of its keys. */
   title?: string | number;
   /** The minimum height, which is also the height while the figure loads. Defaults to 570. Snippets set `min-height` instead, which applies before the script has loaded. */
   height?: string | number;

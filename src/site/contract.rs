@@ -20,7 +20,7 @@ pub const ATTRIBUTES: [Attribute; 4] = [
     Attribute {
         name: "title",
         values: "text",
-        description: "The name of the figure, used by screen readers and shown while it loads. Defaults to the text of the link inside the element, or else to a list of its keys.",
+        description: "The name of the figure, used by screen readers and shown while it loads. Defaults to its `heading`, to the text of the link inside the element, or else to a list of its keys.",
     },
     Attribute {
         name: "height",

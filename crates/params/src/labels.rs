@@ -104,6 +104,13 @@ impl Names {
         self.0[participant.index()].get()
     }
 
+    /// Returns these names without that of `participant`.
+    #[must_use]
+    pub fn without(mut self, participant: Participant) -> Names {
+        self.0[participant.index()] = Name::default();
+        self
+    }
+
     /// Returns these names with another one for `participant`, or `None` if that is too long or has a
     /// comma.
     pub fn with(mut self, participant: Participant, name: &str) -> Option<Names> {

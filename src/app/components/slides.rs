@@ -79,7 +79,7 @@ pub fn SlideControls(
             "PageUp" => back.run(()),
             "ArrowRight" | "ArrowDown" if !needs_arrows => forward(),
             "ArrowLeft" | "ArrowUp" if !needs_arrows => back.run(()),
-            " " if !is_in(CONTROLS) || is_in(".play, [aria-disabled]") => forward(),
+            " " if !is_in(CONTROLS) || is_in(".play, .marker-button, [aria-disabled]") => forward(),
             _ => return,
         }
         event.prevent_default();

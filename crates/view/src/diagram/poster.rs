@@ -14,7 +14,7 @@ use super::scene::{Markers, Scene, SceneOptions};
 use super::shape::{Shape, Style, Text};
 use super::timeline::{Diagram, StepMarker};
 use crate::text::map::headline;
-use crate::text::{format_duration, run_summary};
+use crate::text::{describe_names, format_duration, run_summary};
 
 /// The diagram width, in pixels.
 const WIDTH: f64 = 800.0;
@@ -140,7 +140,7 @@ struct TextColumn {
 }
 
 impl TextColumn {
-    /// Creates a column that starts with the run's heading and summary.
+    /// Creates a column that starts with the run's heading, summary and names.
     fn with_summary(scene: &Scene) -> TextColumn {
         let mut column = TextColumn { y: MARGIN + 12.0, shapes: Vec::new() };
         let heading = scene.heading.get();
@@ -153,6 +153,11 @@ impl TextColumn {
             heading.is_none(),
             ColorRole::Foreground,
         );
+        // A lane may have room for only a part of its name.
+        let names = describe_names(&scene.names, scene.run.setup());
+        if !names.is_empty() {
+            column.write_wrapped(names.trim_end(), 14, false, ColorRole::Muted);
+        }
         column
     }
 

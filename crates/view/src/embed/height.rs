@@ -36,7 +36,7 @@ const STATE_CONTROLS: usize = 88;
 /// The height of a row of buttons, with its margin.
 const BUTTON_ROW: usize = 52;
 
-const HEADING: TextStyle = TextStyle::bold(20, 26);
+const HEADING: TextStyle = TextStyle::bold(21, 28);
 const SMALL_TEXT: TextStyle = TextStyle::regular(14, 19);
 const STEP_TEXT: TextStyle = TextStyle::regular(14, 18);
 const BODY_TEXT: TextStyle = TextStyle::regular(16, 24);

@@ -47,6 +47,23 @@ fn lanes_have_their_names_and_clients_keep_their_letters() {
 }
 
 #[test]
+fn compared_service_does_not_take_the_name_of_another() {
+    let count = |compare| {
+        let query = Query::parse(&format!("service=redis&names=service:cache&compare={compare}")).0;
+        texts(&query, 1080.0).iter().filter(|text| *text == "cache").count()
+    };
+    assert_eq!((count("pause:2"), count("service:etcd")), (2, 1));
+}
+
+#[test]
+fn image_has_the_whole_of_a_name_that_its_lane_shortens() {
+    let query = Query::parse("names=A:billing-worker-1-eu-west").0;
+    let image = titled_diagram(&Scene::of(&query, Placement::Page), &query);
+    let is_name = |shape: &Shape| matches!(shape, Shape::Text(text) if text.content.contains("billing-worker-1-eu-west"));
+    assert!(image.shapes.iter().any(is_name));
+}
+
+#[test]
 fn longest_names_cause_no_layout_defect() {
     let names = ["W", "锁", "س"].map(|letter| letter.repeat(24));
     for (run, name) in menu_runs().step_by(5).zip(names.iter().cycle()) {

@@ -182,7 +182,7 @@ fn introduction_holds_the_position_and_takes_no_time_from_its_caption() {
     let (introduction, rest) = introduced.split_at(introduced.len() - plain.len());
     assert_eq!(rest, plain);
     assert!(introduction.iter().all(|&ms| ms == plain[0]));
-    assert!(introduction.len() as f64 * FRAME_MS >= reading_ms(caption));
+    assert!(introduction.len() as f64 * FRAME_MS >= reading_ms(caption) + 1_000.0);
 }
 
 #[test]

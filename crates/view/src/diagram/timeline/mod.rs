@@ -26,6 +26,7 @@ use frame::Frame;
 pub use handles::{Handle, HandleKind, HandlePosition, handles};
 pub use lanes::{Lane, Lanes, ServerLanes, StorageLanes};
 use locksim_analysis::Run;
+use locksim_params::Participant;
 pub use markers::{StepMarker, marker_targets};
 pub use options::{ComparedRun, DrawOptions, Layout};
 use placement::{PlacedDrawing, place};
@@ -145,12 +146,17 @@ fn draw_stacked_runs(
         impact_progress: 1.0,
         ..playhead.clone()
     });
+    // The author's name for one service is not that of another.
+    let is_same_service = other.run.params().service == run.params().service;
+    let lower_names = options
+        .names
+        .map(|names| if is_same_service { *names } else { names.without(Participant::Service) });
     let lower_options = DrawOptions {
         axis,
         playhead: lower_playhead.as_ref(),
         diverges_at: options.diverges_at,
         headline: Some(&other.verdict),
-        names: options.names,
+        names: lower_names.as_ref(),
         ..DrawOptions::new(options.width, options.layout)
     };
     let lower = draw_single_run(&other.run, &lower_options, overlays);
