@@ -74,6 +74,10 @@ pub enum Assumption {
     StretchedAttempt(Duration),
     /// A Laravel server skips a task that it is still running, although the lock is free.
     OneCopyPerServer,
+    /// A job makes one attempt, although its library's call waits.
+    SingleAttempt,
+    /// A candidate checks its key after `Campaign`, which etcd's client does not do for it.
+    OwnRecheck,
     /// A stated fact about the deployment, which only limits allow for, does not harm the run.
     SoundDeployment,
 }
@@ -127,8 +131,12 @@ impl Assumption {
         let rules = setup.client_rules;
         let min_hold = setup.workload.min_hold();
         let hold = setup.profile().lease().map_or(min_hold, |lease| lease.min(min_hold));
+        let work = setup.max_work_duration();
+        let is_hold_ended = setup.profile().renewal_ends_min_hold()
+            && setup.has_renewals()
+            && work >= setup.renewal_interval();
         let of_model = [
-            if hold > setup.max_work_duration() { TimersWithinHold(hold) } else { AlignedTimers },
+            if hold > work && !is_hold_ended { TimersWithinHold(hold) } else { AlignedTimers },
             NoKnownReplica,
             ImmediatePromotion,
             NoRestart,
@@ -148,6 +156,8 @@ impl Assumption {
             UnshiftedTimer,
             RetriesOutsideLibrary,
             OneCopyPerServer,
+            SingleAttempt,
+            OwnRecheck,
             SoundDeployment,
         ];
 
@@ -172,6 +182,8 @@ impl Assumption {
                 | RetriesAfterError
                 | RetriesOutsideLibrary
                 | OneCopyPerServer
+                | SingleAttempt
+                | OwnRecheck
                 | SoundDeployment
                 | UnshiftedTimer
         )
@@ -208,7 +220,11 @@ impl Assumption {
             }
             // Reality is worse than these, which changes nothing once the damage is done.
             (
-                UnshiftedTimer | SoundDeployment | RetriesOutsideLibrary | StretchedAttempt(_),
+                UnshiftedTimer
+                | SoundDeployment
+                | RetriesOutsideLibrary
+                | SingleAttempt
+                | StretchedAttempt(_),
                 None,
             ) => outcome.lost_updates + outcome.duplicates == 0,
             (_, None) => true,
@@ -232,6 +248,7 @@ impl Assumption {
                 });
             }
             (LaggingReplica, _) => return edit(|params| params.lag = Duration::ZERO),
+            (OwnRecheck, _) => return edit(|params| params.recheck = false),
             (OwnRetryLoop, _) => return edit(|params| params.tries = Some(1)),
             // A waiter with a time limit does not retry after an exception.
             (RetriesAfterError, _) => {
@@ -275,6 +292,7 @@ impl Assumption {
                 | NoKnownReplica
                 | RetriesOutsideLibrary
                 | SoundDeployment
+                | SingleAttempt
                 | OneCopyPerServer,
                 _,
             ) => return None,
@@ -346,6 +364,12 @@ impl Assumption {
             RetriesOutsideLibrary => needs_retries_outside_library(run),
             SoundDeployment => is_harmed_by_deployment(run),
             OneCopyPerServer => is_laravel(run) && skips_free_lock(run),
+            SingleAttempt => {
+                run.params().has_unmodeled_job_wait()
+                    && run.params().max_wait != Some(Duration::ZERO)
+                    && !causes.denials.is_empty()
+            }
+            OwnRecheck => run.params().library_field(&schema::RECHECK).is_some(),
             NoLeaseTimer => {
                 setup.has_unaware_leaders()
                     && run.attempts().any(ClientAttempt::continues_without_lock)
@@ -450,5 +474,6 @@ fn is_harmed_by_deployment(run: &Run) -> bool {
     let drops_early = (schema::USER_TIMEOUT.is_relevant)(params)
         && !deployment.user_timeout.is_zero()
         && run.setup().faults.iter().any(|fault| fault.duration() >= deployment.user_timeout);
-    has_local_cache || drops_early || (lacks_standby && run.tenures.len() > 1)
+    let lacks_thread = (schema::SCHEDULED_JOBS.is_relevant)(params) && deployment.lacks_thread();
+    has_local_cache || lacks_thread || drops_early || (lacks_standby && run.tenures.len() > 1)
 }

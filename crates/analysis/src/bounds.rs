@@ -142,12 +142,12 @@ pub fn with_earliest_disconnect(lock: &Resolved) -> Resolved {
     lock.edit(|params| params.keepalive = timeout)
 }
 
-/// Returns the time that redsync allows an attempt, if a round trip takes longer. That is 5% of the
+/// Returns the time that redsync allows an attempt, if a round trip can take longer. That is 5% of the
 /// expiry (`timeoutFactor`), and it applies to a slow reply if the driver honors its context.
 pub fn exceeded_attempt_timeout(lock: &Resolved) -> Option<Duration> {
     let timeout = lock.setup().granted_lease() / 20;
-    let is_exceeded =
-        lock.params().library == Some(LibraryId::Redsync) && lock.setup().latency * 2 > timeout;
+    let is_exceeded = lock.params().library == Some(LibraryId::Redsync)
+        && lock.setup().max_latency() * 2 > timeout;
     if is_exceeded { Some(timeout) } else { None }
 }
 

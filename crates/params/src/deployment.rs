@@ -52,6 +52,11 @@ impl Deployment {
         self.cache.is_some_and(|cache| cache != CacheScope::Shared)
     }
 
+    /// Returns whether a scheduled job is known to share its thread with another.
+    pub fn lacks_thread(self) -> bool {
+        self.scheduled_jobs > Some(self.scheduler_threads)
+    }
+
     /// Clamps every number to its range.
     pub(crate) fn clamped(self) -> Deployment {
         let longest = *ranges::SERVER_TIMEOUT.end();

@@ -278,8 +278,8 @@ keys! {
     TRIES "tries" as "Maximum attempts": ValueKind::IntegerOr(ranges::TRIES, &[UNLIMITED]), "The number of attempts after which a Redis, Redlock or ShedLock client gives up. It does not apply with `once`.",
         |params| params.has_option(ServiceOption::Tries) && !(params.once && (ONCE.is_relevant)(params)), params.tries,
         |tries: Option<u32>| tries.map_or(Value::Keyword(UNLIMITED), Value::Number), |value: Value| Some(value.number());
-    MAX_WAIT "max-wait" as "Maximum wait": ValueKind::SecondsOr(ranges::MAX_WAIT, &[AUTO]), "How long a Redis client waits for the lock before it gives up, in seconds. With `auto`, there is no time limit. A scheduled job then waits only with redis-py or Redisson, or if it has several `tries`.",
-        |params| params.has_option(ServiceOption::MaxWait), params.max_wait, duration_or_auto, |value: Value| Some(value.duration());
+    MAX_WAIT "max-wait" as "Maximum wait": ValueKind::SecondsOr(ranges::MAX_WAIT, &[AUTO]), "How long a Redis client waits for the lock before it gives up, in seconds. With `auto`, there is no time limit. A scheduled job then waits only with redis-py or Redisson, or if it has several `tries`. A job with Curator or etcd’s Go client waits too unless this is 0, which the checker reports but no run shows.",
+        |params| params.has_option(ServiceOption::MaxWait) || params.has_unmodeled_job_wait(), params.max_wait, duration_or_auto, |value: Value| Some(value.duration());
     ONCE "once" as "Redis grants the lock only once per period": ValueKind::Switch, "Whether a scheduled job on Redis or Redlock also sets a Redis key for each scheduled run, and never deletes that key. Laravel’s `onOneServer()` keeps such a key for an hour.",
         |params| params.has_option(ServiceOption::Once) && is_scheduled(params), params.once, Value::Switch, Value::switch;
     TOKEN "token" as "Fencing token": ValueKind::Choice(TokenSource::KEYWORDS), "Whether a Redis server issues fencing tokens from a counter that `INCR` increments for each new lock holder.",

@@ -9,13 +9,15 @@
 //! | `error-policy` | Curator’s `connectionStateErrorPolicy` | pauses, outages, split brain |
 //! | `provider`, `renewal-options`, `failsafe` | a ShedLock provider other than SQL, redsync’s `WithDriftFactor` and `WithSetNXOnExtend`, Patroni’s `failsafe_mode` | outages |
 //! | `additive-renewal` | redis-py’s `extend()` without `replace_ttl=True` | the failover time; with renewal also the work, pauses, outages and split brain |
+//! | `renewal-duration` | an `extend()` or `EXPIRE` whose duration is not known to be the lease | the work, pauses, outages, the failover time, split brain |
+//! | `thread-local-token` | a redis-py renewal in a text that starts threads, without `thread_local=False` | with renewal, the work, pauses, outages and split brain |
 //! | `other-dcs`, `etcd-v2` | Patroni with a `kubernetes`, `consul` or `raft` section, or with `etcd`, whose keys expire by a wall clock, in place of `etcd3` | outages, the failover time |
 //! | `session-store` | Patroni on ZooKeeper, which caps `ttl`; the model is of Patroni on etcd | pauses, outages, the failover time, split brain |
 //! | `backoff` | a waiter’s own retry delays or time limit, such as redsync’s `WithTimeoutFactor` | `acquire` |
 //! | `succession` | a fair lock, a spin lock, a coordinated election | the failover time |
 //! | `scheduler` | a call of node-cron, NestJS’s `@Cron` or a similar scheduler anywhere in the text, until the user states `workload` to say whether the lock protects a job | the failover time, unless it is too long anyway |
 //! | `no-release` | a `@Scheduled` method that takes a lock, without any release | `skew`, and whether a minimum hold ends before the next run; there is no fix either |
-//! | `blocking-job` | a job whose call waits without a time limit, so that every instance runs it in turn: Curator’s `acquire()` or etcd’s `Lock()` | `skew`, the minimum hold, the failover time; a cron job also gets the error `waiter-repeats-job` |
+//! | `blocking-job` | a job whose call waits without a time limit, so that every instance runs it in turn: Curator’s `acquire()` or etcd’s `Lock()`, unless `max-wait` sets a limit | `skew`, the minimum hold, the failover time; a cron job also gets the error `waiter-repeats-job` |
 //! | `zero-timeout` | a Patroni timeout of 0, which is read as its minimum | nothing; it is an error without a fix |
 //! | `short-watchdog` | a `lockWatchdogTimeout` below 100 ms, which was probably meant in seconds | everything; it is an error without a fix |
 //! | `ignored-setting` | a timeout at the top level of Patroni’s own file | nothing; it is a warning |
@@ -85,8 +87,10 @@ pub fn needs_shared_cache(query: &CheckQuery) -> bool {
 
 /// Returns why the settings in `query` do not allow `requirement` to be measured, if they do not.
 pub fn skip_reason(query: &CheckQuery, requirement: Requirement) -> Option<UncheckedReason> {
-    let feature =
-        query.unmodeled.iter().find(|feature| affected_by(*feature, query).contains(&requirement));
+    let feature = query
+        .unmodeled_features()
+        .iter()
+        .find(|feature| affected_by(*feature, query).contains(&requirement));
 
     // No value is worth asking for if the whole lock is not modeled.
     let is_modeled = feature.is_none_or(|feature| affected_by(feature, query) != Requirement::ALL);
@@ -112,7 +116,11 @@ fn affected_by(feature: Unmodeled, query: &CheckQuery) -> &'static [Requirement]
         Unmodeled::SessionStore => &[Pause, Outage, FailoverTime, Partition],
         // An extension that nothing relies on only makes the lock last longer.
         Unmodeled::AdditiveRenewal if !query.run().setup().has_renewals() => &[FailoverTime],
-        Unmodeled::AdditiveRenewal => &[Work, Pause, Outage, FailoverTime, Partition],
+        Unmodeled::AdditiveRenewal | Unmodeled::RenewalDuration => {
+            &[Work, Pause, Outage, FailoverTime, Partition]
+        }
+        Unmodeled::ThreadLocalToken if !query.run().setup().has_renewals() => &[],
+        Unmodeled::ThreadLocalToken => &[Work, Pause, Outage, Partition],
         Unmodeled::Backoff => &[Attempts],
         Unmodeled::Succession => &[FailoverTime],
         Unmodeled::NoRelease => &[Skew, Period],

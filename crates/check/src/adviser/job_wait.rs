@@ -44,8 +44,13 @@ impl JobWait {
             return Some(provenance.long_wait().map_or(JobWait::Unknown, JobWait::Limited));
         }
 
-        if query.unmodeled.contains(Unmodeled::BlockingJob) && query.lock.max_wait.is_none() {
+        if query.unmodeled_features().contains(Unmodeled::BlockingJob)
+            && query.lock.max_wait.is_none()
+        {
             return Some(JobWait::Unlimited);
+        }
+        if query.lock.has_unmodeled_job_wait() {
+            return query.lock.max_wait.filter(|wait| !wait.is_zero()).map(JobWait::Limited);
         }
 
         let job = Params { storage: StorageCheckKind::Unchecked, ..query.lock }.resolve();

@@ -289,6 +289,14 @@ impl CheckQuery {
         fences || [&schema::SERVICE, &schema::STORAGE].contains(&key) || has_effect(&self.lock, key)
     }
 
+    /// Returns what the model lacks for this lock, whether a text shows that or the settings do.
+    pub fn unmodeled_features(&self) -> KeywordSet<Unmodeled> {
+        let blocks = self.lock.has_unmodeled_job_wait()
+            && self.lock.max_wait.is_none()
+            && !self.lacks(&schema::MAX_WAIT);
+        self.unmodeled.with(blocks.then_some(Unmodeled::BlockingJob))
+    }
+
     /// Returns whether the setting `key` applies to this lock and has no known value.
     pub fn lacks(&self, key: &Key) -> bool {
         self.unknown.contains(key) && (key.is_relevant)(&self.lock)
@@ -343,7 +351,8 @@ impl CheckQuery {
         Some(match self.requirements.protects? {
             Resource::Work => return None,
             Resource::Effect => has_key,
-            Resource::Data if has_key => self.lock.workload.is_scheduled(),
+            // Each run has a key of its own, so a late one can still overwrite the data of the next.
+            Resource::Data if has_key => false,
             Resource::Data => self.update_run().setup().guarantee() == StorageGuarantee::Always,
         })
     }

@@ -225,7 +225,7 @@ impl CheckQuery {
             notices.push(Notice::UnsupportedStorageCheck { storage, service: lock.service });
         }
 
-        for key in [&schema::LEASE, &schema::EVERY] {
+        for key in [&schema::LEASE, &schema::EVERY, &schema::RECHECK] {
             if check.requires(key) && (check.assumed.contains(key) || !keys_in(text).contains(key))
             {
                 check.unknown = check.unknown.with(key);

@@ -65,7 +65,12 @@ pub fn deployment_facts(text: &str, file_name: &str) -> Vec<DeploymentFact> {
         facts.extend(spring_code(text));
     }
     if name == "zoo.cfg" || (mentions(&["scheduling"]) && mentions(&["pool"])) {
-        facts.extend(entries(text).iter().filter_map(|entry| configured(entry, &name)));
+        for document in entries(text).split(|entry| entry.path == "---") {
+            let is_profile =
+                name.starts_with("application-") || document.iter().any(selects_profile);
+            let precedence = if is_profile { Precedence::Doubt } else { Precedence::Fallback };
+            facts.extend(document.iter().filter_map(|entry| configured(entry, precedence)));
+        }
     }
     if name == "zoo.cfg" {
         let built_in =
@@ -113,10 +118,10 @@ fn entries(text: &str) -> Vec<Entry<'_>> {
     let mut parents: Vec<(usize, &str)> = Vec::new();
     let mut entries = Vec::new();
     for (line, code) in (1..).zip(text.lines()) {
-        let code = code.split('#').next().unwrap_or_default();
-        if code.starts_with("---") {
+        if code.starts_with("---") || code == "#---" {
             entries.push(Entry { path: "---".into(), value: "", line });
         }
+        let code = code.split('#').next().unwrap_or_default();
         let Some((key, value)) = code.split_once([':', '=']) else { continue };
 
         let indent = key.len() - key.trim_start().len();
@@ -154,8 +159,12 @@ fn replicas(text: &str) -> Vec<DeploymentFact> {
 
 /// Returns the numbers of replicas that Kustomize may put in place of those in a manifest.
 fn replica_overrides(text: &str) -> Vec<DeploymentFact> {
-    let is_count =
-        |entry: &&Entry| entry.path.ends_with("count") || entry.path.ends_with("spec.replicas");
+    // A JSON patch has its number in another entry, which is not read.
+    let is_count = |entry: &&Entry| {
+        entry.path.ends_with("count")
+            || entry.path.ends_with("spec.replicas")
+            || entry.value.contains("/spec/replicas")
+    };
     let doubt = |count| standby(count).with_precedence(Precedence::Doubt);
     entries(text).iter().filter(is_count).map(doubt).collect()
 }
@@ -212,25 +221,32 @@ fn spring_code(text: &str) -> Vec<DeploymentFact> {
         .map(|at| fact(&schema::SCHEDULED_JOBS, "@Scheduled", at).with("1"))
         .collect();
     if source.mentions(&["threadpooltaskscheduler"]) {
+        // Only one of several schedulers runs the jobs.
+        let has_several = source.calls("ThreadPoolTaskScheduler").count() > 1;
         facts.extend(source.calls(".setPoolSize").filter_map(|call| {
             let size = source.slice(call.arguments.first()?);
-            Some(fact(&schema::SCHEDULER_THREADS, "setPoolSize", call.tokens.start).with(size))
+            let pool = fact(&schema::SCHEDULER_THREADS, "setPoolSize", call.tokens.start);
+            Some(if has_several { pool } else { pool.with(size) })
         }));
     }
     facts
 }
 
-/// Returns the fact in an entry of Spring Boot's or ZooKeeper's configuration, if it has one.
-fn configured(entry: &Entry, file_name: &str) -> Option<DeploymentFact> {
+/// Returns whether `entry` limits its document to some of Spring's profiles.
+fn selects_profile(entry: &Entry) -> bool {
+    entry.path == "spring.config.activate.on-profile"
+        || (entry.path == "spring.profiles" && !entry.value.is_empty())
+}
+
+/// Returns the fact in an entry of Spring Boot's or ZooKeeper's configuration, if it has one. One of
+/// Spring Boot has this `precedence`.
+fn configured(entry: &Entry, precedence: Precedence) -> Option<DeploymentFact> {
     let millis = || format!("{}ms", entry.value);
     let fact = |library, key, name| DeploymentFact::new(library, key, name, entry.line);
     Some(match entry.path.as_str() {
-        POOL_SIZE => {
-            let is_profile = file_name.starts_with("application-");
-            fact(LibraryId::ShedLock, &schema::SCHEDULER_THREADS, POOL_SIZE)
-                .with(entry.value)
-                .with_precedence(if is_profile { Precedence::Doubt } else { Precedence::Fallback })
-        }
+        POOL_SIZE => fact(LibraryId::ShedLock, &schema::SCHEDULER_THREADS, POOL_SIZE)
+            .with(entry.value)
+            .with_precedence(precedence),
         "tickTime" => fact(LibraryId::Curator, &schema::TICK, "tickTime").with(&millis()),
         "maxSessionTimeout" => {
             fact(LibraryId::Curator, &schema::MAX_SESSION, "maxSessionTimeout").with(&millis())

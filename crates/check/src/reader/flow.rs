@@ -3,6 +3,8 @@
 //! A file can have several clients, and a lock can use one that is imported. This follows plain
 //! assignments only, so that whatever it misses counts as a guess.
 
+use std::collections::BTreeSet;
+
 use locksim_params::library::syntax::Dialect;
 
 use super::constants::{is_assigned_before_use, is_redeclared};
@@ -42,6 +44,38 @@ pub fn reaches_lock(source: &Source, token: usize, lock: &LockSite) -> bool {
         }
     }
     false
+}
+
+/// Returns whether the Go context `value` may derive from a call with evidence among `origins`, through
+/// assignments such as `ctx, cancel := context.WithCancel(parent)`.
+pub fn derives_from(source: &Source, value: &Tokens, origins: &[&str]) -> bool {
+    let mut pending = vec![value.clone()];
+    let mut seen = BTreeSet::new();
+    while let Some(expression) = pending.pop() {
+        let code = source.compact(expression.clone());
+        if origins.iter().any(|origin| code.contains(origin)) {
+            return true;
+        }
+
+        let is_variable = |at: &usize| {
+            source.kind(*at) == Some(Kind::Word) && !matches!(source.at(at + 1), "." | "(")
+        };
+        for name in expression.filter(is_variable).map(|at| source.at(at)) {
+            if seen.len() < MAX_STEPS && seen.insert(name) {
+                let uses = source.occurrences(name).iter();
+                pending.extend(uses.filter_map(|at| assigned_value(source, *at)).take(MAX_STEPS));
+            }
+        }
+    }
+    false
+}
+
+/// Returns the value of the assignment that has the name at `target` on its left side, if any does.
+fn assigned_value(source: &Source, target: usize) -> Option<Tokens> {
+    let is_target =
+        |at: &usize| source.kind(*at) == Some(Kind::Word) || matches!(source.at(*at), "." | ",");
+    let equals = (target..source.line_around(target).end).find(|at| !is_target(at))?;
+    if matches!(source.at(equals), "=" | ":=") { Some(source.expression(equals + 1)) } else { None }
 }
 
 /// Returns the statement around `token`, with all the calls and literals that contain the token.

@@ -113,6 +113,8 @@ pub struct FoundLock {
     pub(super) untraced: KeySet,
     /// Whether the code waits for the lock without a time limit.
     pub waits_forever: bool,
+    /// A job's `max-wait` as it is written in a URL, if its call limits the wait and no option shows that.
+    pub(super) job_wait: Option<&'static str>,
     /// The settings that are unknown because another file may set them.
     pub contested: KeySet,
     /// The values in other files that may apply, and that leave a setting unknown.
@@ -234,11 +236,12 @@ impl FoundLock {
         }
 
         let mut features = self.unmodeled_features(except);
-        let has_time_limit = value_in(stated, &schema::MAX_WAIT).is_some_and(|wait| wait != "auto");
         if !is_job {
             features = features.without(Unmodeled::NoRelease);
-        } else if self.waits_forever && !has_time_limit && !self.kind.reads(&schema::MAX_WAIT) {
-            features = features.with([Unmodeled::BlockingJob]);
+        } else if let Some(wait) = self.job_wait
+            && !except.contains(&schema::MAX_WAIT)
+        {
+            append(format!("{}={wait}", schema::MAX_WAIT.name));
         }
         if let Some(pair) = features.pair(UNMODELED_KEY) {
             append(pair);

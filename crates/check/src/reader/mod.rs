@@ -25,7 +25,7 @@
 //! - The reader does not follow the control flow. A Curator mutex is taken to keep working after a
 //!   loss, unless the user states `abort=on` for a listener that stops it. Renewal is unknown if
 //!   the text mentions a method that extends the lock, or gives an etcd session a context with a
-//!   deadline.
+//!   deadline. A renewal is modeled only if its duration is that of the lease.
 //! - If the gaps between a job’s scheduled runs vary, the shortest gap is used as its period,
 //!   except that the failover time includes the longest gap. A gap of more than 48 h counts as
 //!   48 h.
@@ -72,7 +72,7 @@
 //! The `replicas` of a Deployment or StatefulSet count if it has `leader-elect`, `/manager` or
 //! `controller-manager`, and is no closer to another program. Without `replicas`, there is one. No
 //! other workload or Kustomize override may disagree. Spring’s `spring.task.scheduling.pool.size`
-//! counts only outside a profile’s file.
+//! counts only outside a profile, and `setPoolSize` only in a file with one scheduler.
 
 mod comment;
 mod constants;

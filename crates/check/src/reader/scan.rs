@@ -1,8 +1,10 @@
 //! Attributes the options in a text to its locks.
 
-use locksim_model::Duration;
+mod readings;
+
 use locksim_params::library::syntax::{ConfigSyntax, Dialect, Reach, Unmodeled, ValueSyntax};
-use locksim_params::{CONNECTION_KEYS, Key, Keyword as _, Value, schema};
+use locksim_params::{CONNECTION_KEYS, Key, Keyword as _, schema};
+pub(super) use readings::to_url_value;
 
 use super::constants::{Origin, is_redeclared};
 use super::evaluate::evaluate;
@@ -10,8 +12,8 @@ use super::flow::reaches_lock;
 use super::lock::{FoundLock, LockKind, Reading, Role};
 use super::sites::{LockSite, Occurrence, declarations, find_locks, find_options};
 use super::source::{Kind, LexerRules, Source, file_dialect};
-use super::values::{Interpreted, OptionValue, bare_unit, derive, interpret};
-use crate::query::{KeySet, KeywordSet};
+use super::values::{OptionValue, interpret};
+use crate::query::{KeySet, KeywordSet, UNKNOWN};
 
 /// The largest number of locks in one text.
 pub const MAX_LOCKS: usize = 100;
@@ -136,7 +138,7 @@ impl<'a> Scan<'a> {
                     // Lists have an `extend()` too, which does not take a duration.
                     let argument = || source.split(method + 1).into_iter().next();
                     let may_be_lock = owner.is_some()
-                        || !option.value.is_empty()
+                        || (option.option.key.is_some() && !option.value.is_empty())
                         || targets.contains(&receiver)
                         || names_lock(receiver)
                         || evaluations.next().is_none()
@@ -242,7 +244,13 @@ impl<'a> Scan<'a> {
 
         let mut claims = Vec::new();
         for found in candidates.take(MAX_OCCURRENCES + 1) {
-            let applies = owner.is_some() || self.reaches(found);
+            let applies = match owner {
+                Some(lock) => {
+                    found.value.is_empty()
+                        || found.tokens.start >= self.locks[lock].overridable_until
+                }
+                None => self.reaches(found),
+            };
             for reading in self.readings(found, applies) {
                 if reading.key == Some(key) {
                     claims.push((found, reading));
@@ -278,102 +286,6 @@ impl<'a> Scan<'a> {
             self.kind.syntax.locks.iter().any(|lock| lock.call.rsplit('.').next() == Some(name))
         };
         !is_lock_name(enclosing) && !is_lock_name(self.source.at(start))
-    }
-
-    /// Returns the settings that one option makes. They are unknown unless it `applies` for certain.
-    fn readings(&self, occurrence: &Occurrence, applies: bool) -> Vec<Reading> {
-        let option = occurrence.option;
-        let line = self.source.line(occurrence.tokens.start);
-        let span = self.source.bytes(&occurrence.tokens);
-        let unit = bare_unit(&self.source, occurrence);
-        let unknown = |key, remark: &str| Reading {
-            key,
-            unit,
-            remark: remark.into(),
-            ..Reading::unknown(option, line, span.clone())
-        };
-        let fixed = |(key, value): (&'static Key, &str)| Reading {
-            value: Some(value.into()),
-            ..unknown(Some(key), "")
-        };
-        let implied = option.implies.map(fixed);
-
-        if !applies && !matches!(option.value, ValueSyntax::Opaque(_)) {
-            let before = self.source.text[..span.start].rsplit('\n').next().unwrap_or_default();
-            let remark = if self.source.dialect == Dialect::Yaml && before.starts_with('\t') {
-                "YAML does not allow a tab in its indentation"
-            } else {
-                "the text does not show how this applies to the lock"
-            };
-            let mut readings = vec![unknown(option.key, remark)];
-            if let Some(implied) = implied {
-                readings.push(unknown(implied.key, remark));
-            }
-            return readings;
-        }
-
-        let Some(interpreted) = self.setting_value(occurrence) else {
-            let remark = match option.value {
-                ValueSyntax::Opaque(reason) => reason,
-                ValueSyntax::Frequency(_) => "its argument may list several times",
-                _ => "its value cannot be determined from this text",
-            };
-            return [unknown(option.key, remark)].into_iter().chain(implied).collect();
-        };
-
-        let origin = interpreted.origin();
-        let is_fallback = origin == Origin::Fallback;
-        if interpreted.value == OptionValue::Unset
-            && !is_fallback
-            && let Some(unset) = option.if_unset
-        {
-            return vec![fixed(unset)];
-        }
-
-        let mut adds = None;
-        let url_value = match option.if_zero {
-            Some(minimum) if interpreted.value == OptionValue::Seconds(0.0) => {
-                adds = Some(Unmodeled::ZeroTimeout);
-                Ok((minimum.into(), "the library raises 0 to this minimum"))
-            }
-            _ => to_url_value(option.key, interpreted.value),
-        };
-        let own = match url_value {
-            Ok((value, _)) if is_fallback => Reading {
-                fallback: Some(value),
-                ..unknown(option.key, "it can be overridden from outside")
-            },
-            Ok((value, remark)) => Reading {
-                value: Some(value),
-                longest_gap: interpreted.value.longest_gap(),
-                is_flag_default: origin == Origin::FlagDefault,
-                adds,
-                ..unknown(option.key, remark)
-            },
-            Err(remark) => {
-                let seconds = if is_fallback { None } else { interpreted.value.seconds() };
-                let below =
-                    option.if_below.filter(|(min, _)| seconds.is_some_and(|value| value < *min));
-                let unsupported =
-                    seconds.map(|value| Duration::from_micros((value * 1e6).round() as u64));
-                Reading {
-                    unsupported,
-                    adds: below.map(|(_, feature)| feature),
-                    ..unknown(option.key, &remark)
-                }
-            }
-        };
-        [own].into_iter().chain(implied).collect()
-    }
-
-    /// Returns the value that an option gives its setting, or `None` if the text does not determine it.
-    fn setting_value(&self, occurrence: &Occurrence) -> Option<Interpreted<'a>> {
-        let read = interpret(&self.source, occurrence)?;
-        let others = self.options.iter().map(|(found, _)| found);
-        Some(Interpreted {
-            value: derive(&self.source, occurrence.option, read.value, others)?,
-            ..read
-        })
     }
 
     /// Returns whether the text names a client-wide option for `key` in a form that was not read.
@@ -524,11 +436,17 @@ impl<'a> Scan<'a> {
             interpret(&self.source, found)
                 .is_none_or(|read| read.value != OptionValue::Keyword("off"))
         };
+        let differs_from_setting = |found: &&Occurrence| {
+            found.option.if_same_as.is_none_or(|(key, _)| {
+                !self.claims(lock, key).is_empty() && !self.repeats_setting(lock, found, key)
+            })
+        };
         self.options_of(Some(lock))
             .chain(outside)
             .filter(|found| found.option.key.is_none())
             .take(MAX_OCCURRENCES)
             .filter(is_on)
+            .filter(differs_from_setting)
             .collect()
     }
 
@@ -554,6 +472,17 @@ impl<'a> Scan<'a> {
             Some(limit) => limit.value.as_deref() == Some("auto"),
             None => site.call.is_some() && !self.may_hide(site, &schema::MAX_WAIT),
         }
+    }
+
+    /// Returns the `max-wait` of a call that has no option for it, unless it `waits_forever`.
+    fn job_wait(&self, waits_forever: bool) -> Option<&'static str> {
+        let syntax = self.kind.syntax;
+        if waits_forever || syntax.blocking_calls.is_empty() {
+            return None;
+        }
+        let tries_once = self.source.mentions(syntax.single_attempts)
+            && !self.source.mentions(syntax.blocking_calls);
+        Some(if tries_once { "0" } else { UNKNOWN })
     }
 
     pub fn found_lock(&self, ordinal: usize) -> FoundLock {
@@ -594,6 +523,7 @@ impl<'a> Scan<'a> {
         }
 
         readings.sort_by_key(|reading| reading.span.start);
+        let waits_forever = self.waits_forever(site, &readings);
         let source = &self.source;
         let span = source.bytes(&(site.name..site.name + 1));
         let first_argument = site.call.as_ref().and_then(|call| call.arguments.first());
@@ -605,7 +535,8 @@ impl<'a> Scan<'a> {
             defaults: self.defaults(),
             has_client: self.has_client(),
             untraced: self.untraced_connection_keys(ordinal),
-            waits_forever: self.waits_forever(site, &readings),
+            waits_forever,
+            job_wait: self.job_wait(waits_forever),
             contested: KeySet::default(),
             candidates: Vec::new(),
             role: if site.call.is_some() {
@@ -667,47 +598,4 @@ fn lexer_rules(text: &str, syntax: &ConfigSyntax) -> LexerRules {
         },
         has_flags: syntax.excerpt_markers.iter().any(|marker| marker.starts_with("--")),
     }
-}
-
-/// Returns a value as the URL parameter `key` prints it, with a remark on how it was derived.
-///
-/// # Errors
-///
-/// Returns a remark if the value is outside the parameter's range.
-pub(super) fn to_url_value(
-    key: Option<&Key>,
-    value: OptionValue,
-) -> Result<(String, &'static str), String> {
-    let text = value.to_url();
-    let Some(key) = key else {
-        return text.map(|text| (text, "not modeled")).ok_or_else(String::new);
-    };
-    if key == &schema::EVERY
-        && let Some(longest) = value.capped_period()
-    {
-        return Ok((
-            key.kind.print(Value::Duration(longest)),
-            "checked as 48 h, the longest period that is modeled",
-        ));
-    }
-
-    let parsed = text.as_deref().and_then(|text| match value {
-        // Some parameters count milliseconds.
-        OptionValue::Seconds(_) => {
-            key.kind.parse(&key.kind.print(Value::Duration(locksim_params::parse_duration(text)?)))
-        }
-        _ => key.kind.parse(text),
-    });
-    let Some(parsed) = parsed else {
-        let shown = match value.seconds() {
-            Some(seconds) => format!("{} s", (seconds * 1e9).round() / 1e9),
-            None => text.unwrap_or("this value".into()),
-        };
-        let range = key.kind.range_with_units();
-        return Err(format!("{shown} is outside the model’s range ({range})"));
-    };
-
-    let remark =
-        if let OptionValue::Gaps { .. } = value { "the shortest gap of this schedule" } else { "" };
-    Ok((key.kind.print(parsed), remark))
 }

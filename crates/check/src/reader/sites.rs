@@ -6,6 +6,7 @@ use locksim_params::library::syntax::{
     ConfigSyntax, Dialect, LockScope, LockSyntax, OptionSyntax, Site,
 };
 
+use super::flow::derives_from;
 use super::source::{Call, Kind, Source, Tokens, unquote};
 
 /// The number of calls of one name that are examined.
@@ -22,6 +23,9 @@ pub struct LockSite {
     pub scope: Tokens,
     /// Whether the call may have options that the text does not show, as with `**kwargs`.
     pub has_hidden_options: bool,
+    /// The token before which an argument that the text does not show may override an option. Of Go's
+    /// functional options, the last one counts.
+    pub overridable_until: usize,
     /// Whether there is no lock unless a switch turns it on.
     needs_switch: bool,
 }
@@ -172,6 +176,7 @@ fn find_commands(source: &Source, syntax: &ConfigSyntax, limit: usize) -> Vec<Lo
             name,
             scope: source.line_around(name),
             has_hidden_options: false,
+            overridable_until: 0,
             needs_switch: false,
         })
         .collect()
@@ -194,7 +199,14 @@ fn find_excerpts(source: &Source, syntax: &ConfigSyntax, limit: usize) -> Vec<Lo
         }
         // This is a YAML merge key.
         let has_hidden_options = source.slice(&scope).contains("<<:");
-        Some(LockSite { call: None, name, scope, has_hidden_options, needs_switch: false })
+        Some(LockSite {
+            call: None,
+            name,
+            scope,
+            has_hidden_options,
+            overridable_until: 0,
+            needs_switch: false,
+        })
     });
     excerpts.take(limit).collect()
 }
@@ -346,8 +358,18 @@ fn lock_site(source: &Source, lock: &LockSyntax, call: Call) -> LockSite {
     let is_unknown_option = |argument: &Tokens| {
         lock.option_prefix.is_some_and(|prefix| !source.slice(argument).starts_with(prefix))
     };
+    // The package may be imported under another name.
+    let may_override = |argument: &&Tokens| {
+        is_unknown_option(argument) && !source.at(argument.start + 2).starts_with("With")
+    };
     LockSite {
         name,
+        overridable_until: call
+            .arguments
+            .iter()
+            .skip(1)
+            .rfind(may_override)
+            .map_or(0, |argument| argument.end),
         scope: match lock.scope {
             LockScope::Arguments => call.tokens.clone(),
             LockScope::Annotations => source.annotations(name),
@@ -450,6 +472,19 @@ fn find_site(source: &Source, option: &'static OptionSyntax, site: Site) -> Vec<
         Site::Pair { name, value } => entries_named(name)
             .filter(|entry| unquote(source.slice(&entry.value)) == value)
             .collect(),
+        Site::Enabled(name) => {
+            let is_true = |value: &str| {
+                ["true", "yes", "on", "1"].iter().any(|word| value.eq_ignore_ascii_case(word))
+            };
+            entries_named(name)
+                .filter(|entry| is_true(unquote(source.slice(&entry.value))))
+                .collect()
+        }
+        Site::NotPositive(name) => entries_named(name)
+            .filter(|entry| {
+                unquote(source.slice(&entry.value)).parse().is_ok_and(|number: i64| number <= 0)
+            })
+            .collect(),
         Site::PairExcept { name, except } => entries_named(name)
             .filter(|entry| unquote(source.slice(&entry.value)) != except)
             .collect(),
@@ -472,7 +507,7 @@ fn find_site(source: &Source, option: &'static OptionSyntax, site: Site) -> Vec<
             if has_evidence { None } else { Some(presence(call)) }
         }),
         Site::CallWithResultOf { call, origins } => in_calls(call, &|call| {
-            if is_result_of(source, call.arguments.first()?, origins) {
+            if derives_from(source, call.arguments.first()?, origins) {
                 Some(presence(call))
             } else {
                 None
@@ -482,16 +517,6 @@ fn find_site(source: &Source, option: &'static OptionSyntax, site: Site) -> Vec<
             if call.arguments.is_empty() { Some(presence(call)) } else { None }
         }),
     }
-}
-
-/// Returns whether `argument` is a variable that is assigned as in `ctx, cancel := origin(…)`.
-fn is_result_of(source: &Source, argument: &Tokens, origins: &[&str]) -> bool {
-    let mut uses = source.occurrences(source.slice(argument)).iter().take(MAX_CALLS / 10);
-    uses.any(|&at| {
-        let is_assigned = source.at(at + 1) == "," && matches!(source.at(at + 3), "=" | ":=");
-        is_assigned
-            && origins.iter().any(|origin| source.compact(source.line_around(at)).contains(origin))
-    })
 }
 
 /// Returns the place where the argument `object` sets `option`, or may set it out of sight.

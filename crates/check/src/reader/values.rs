@@ -86,6 +86,12 @@ pub struct Interpreted<'a> {
 }
 
 impl Interpreted<'_> {
+    /// Returns the string that the value is written as, if it is one.
+    pub fn text(&self) -> Option<&str> {
+        let Scalar::Text(text) = self.expression.as_ref()?.value else { return None };
+        Some(text)
+    }
+
     /// Returns where the value comes from.
     pub fn origin(&self) -> Origin {
         self.expression.as_ref().map_or(Origin::Literal, |expression| expression.origin)

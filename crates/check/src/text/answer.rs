@@ -95,7 +95,7 @@ fn expires_between_runs(query: &CheckQuery) -> bool {
         && run.setup().granted_lease() < lock.every
         && run.setup().longest_wait() < lock.lease
         && !lock.once
-        && !query.unmodeled.contains(Unmodeled::BlockingJob)
+        && !query.unmodeled_features().contains(Unmodeled::BlockingJob)
 }
 
 fn failover_limit(evaluation: &Evaluation) -> Option<LinkedText> {
@@ -368,6 +368,8 @@ pub fn describe_reason(reason: UncheckedReason, query: &CheckQuery) -> String {
             Unmodeled::Provider => "only ShedLock’s SQL providers are modeled",
             Unmodeled::Backoff => "the waiter’s own backoff or time limit is not modeled",
             Unmodeled::AdditiveRenewal => "the text has an extend() that does not spell out replace_ttl=True, and may therefore add to the remaining time. Only a renewal that resets it is modeled, such as reacquire()",
+            Unmodeled::RenewalDuration => "the text renews the lock for a duration that is not known to be its lease. Only a renewal for the same duration is modeled, so use one value for both",
+            Unmodeled::ThreadLocalToken => "the text starts a thread, in which a renewal raises an exception unless the lock has thread_local=False. Pass that",
             Unmodeled::RenewalOptions => "options that change when a renewal succeeds are not modeled",
             Unmodeled::Succession => "the model does not choose the next holder as a fair lock, a spin lock or a coordinated election does",
             Unmodeled::SessionStore => "only Patroni on etcd is modeled, and ZooKeeper caps ttl at its maxSessionTimeout (40 s by default)",

@@ -1,12 +1,12 @@
 //! The wording of each finding.
 
-use locksim_analysis::bounds::BoundCause;
+mod failover;
+mod jobs;
+
 use locksim_model::limits::LimitValue;
-use locksim_model::protocol::Protocol;
-use locksim_model::{Duration, JobTrigger, OutageMode, Setup, StorageCheckKind};
+use locksim_model::{Duration, OutageMode, Setup, StorageCheckKind};
 use locksim_params::library::NoteTopic;
-use locksim_params::library::syntax::Unmodeled;
-use locksim_params::{CacheScope, Keyword, Params, Resolved, ranges, schema};
+use locksim_params::{CacheScope, Keyword, Params, Resolved, schema};
 use locksim_view::Resource;
 use locksim_view::text::library::{child_process_caveat, renewer_name, validation_error};
 use locksim_view::text::limits::{
@@ -16,13 +16,12 @@ use locksim_view::text::limits::{
 use locksim_view::text::{backend_name, capitalize, service_text};
 use serde::{Deserialize, Serialize};
 
-use super::changes::{describe_values, setting_name};
+use super::changes::describe_values;
 use crate::adviser::{
-    Evaluation, Finding, FindingId, JobWait, Measurement, Requirement, Severity,
-    effective_settings, premature_timeout,
+    Evaluation, Finding, FindingId, Measurement, Requirement, Severity, effective_settings,
 };
 use crate::input::Input;
-use crate::query::{CheckQuery, KeywordSet, Setting, changed_settings};
+use crate::query::{CheckQuery, KeywordSet, changed_settings};
 use crate::reader::Reading;
 
 const SILENT_CONNECTIONS: &str = " Connections go silent if a server’s host dies. To leave that case \
@@ -108,8 +107,9 @@ fn wording(summary: impl Into<String>, explanation: impl Into<String>) -> Wordin
 
 /// Describes a requirement and its value for use in a sentence, for example "a pause of 5 s".
 pub fn describe_requirement(evaluation: &Evaluation, requirement: Requirement) -> String {
-    let required = evaluation.measurement(requirement).and_then(|measurement| measurement.required);
-    let duration = format_exact_nowrap(required.unwrap_or_default());
+    let measured = evaluation.measurement(requirement).and_then(|measurement| measurement.required);
+    let stated = requirement.key().and_then(|key| evaluation.query.requirements.get(key));
+    let duration = format_exact_nowrap(measured.or(stated).unwrap_or_default());
     match requirement {
         Requirement::LibraryRules => "the library’s rules".into(),
         Requirement::Work => format!("{duration} of work"),
@@ -123,53 +123,6 @@ pub fn describe_requirement(evaluation: &Evaluation, requirement: Requirement) -
         Requirement::FailoverTime => format!("failover within {duration}"),
         Requirement::Partition => "a partitioned leader".into(),
     }
-}
-
-/// Breaks a failover time down into its parts, such as "2 × 10 s (the lease) + 15 s (lock-delay)".
-fn failover_sum(run: &Resolved, total: Duration) -> String {
-    let mut rest = round_up(total);
-    let mut terms = Vec::new();
-    let mut add = |count: u64, duration: Duration, name: &str| {
-        let duration = duration.min(rest);
-        rest = rest.saturating_sub(duration * count);
-        if !duration.is_zero() {
-            let factor = if count > 1 { format!("{count} × ") } else { String::new() };
-            terms.push(format!("{factor}{} ({name})", format_exact_nowrap(duration)));
-        }
-    };
-
-    let profile = run.setup().profile();
-    match profile.protocol {
-        Protocol::Connection(_) => {
-            add(1, profile.keepalive(), service_text(run.params().service).connection().idle_check)
-        }
-        Protocol::Sessions(rules) if rules.grace_period == profile.granted_lease => {
-            add(2, profile.granted_lease, "the TTL")
-        }
-        Protocol::Sessions(_) | Protocol::Keys(_) | Protocol::Record(_) => {
-            let lease = Setting::of(&schema::LEASE, run.params());
-            let is_as_requested = profile.granted_lease == run.params().lease;
-            add(
-                1,
-                profile.granted_lease,
-                &if is_as_requested { setting_name(&lease) } else { "the granted lease".into() },
-            );
-        }
-    }
-    let delay = if run.params().lock_delay == Some(Duration::ZERO) {
-        "lock-delay, because the Go client sends no value below 1\u{a0}ms"
-    } else {
-        "lock-delay"
-    };
-    add(1, profile.lock_delay(), delay);
-    let period = run.setup().workload.period();
-    if !run.setup().jobs_wait_forever() || period > Some(profile.granted_lease) {
-        add(1, period.unwrap_or_default(), "until the next run is due");
-    }
-    let remainder =
-        if period.is_some() { "latency and rounding" } else { "detection and rounding" };
-    add(1, Duration::FOREVER, remainder);
-    terms.join(" + ")
 }
 
 /// Describes the consequence of two clients working at the same time.
@@ -475,69 +428,6 @@ impl Context<'_> {
         )
     }
 
-    fn waiting_job(&self) -> Wording {
-        let Evaluation { query, provenance, .. } = self.evaluation;
-        let counts_attempts = query.lock.library_field(&schema::TRIES).is_some();
-        let key = if counts_attempts { &schema::TRIES } else { &schema::MAX_WAIT };
-        let name = setting_name(&Setting::of(key, &query.lock));
-        let waits = match JobWait::of(query, *provenance) {
-            Some(JobWait::Limited(wait))
-                if query.requirements.work.is_none_or(|work| wait < work) =>
-            {
-                format!(
-                    "It waits for up to {}, so it repeats every run that is shorter.",
-                    format_exact_nowrap(wait)
-                )
-            }
-            Some(JobWait::Limited(wait)) => format!(
-                "It waits for up to {}, which is long enough to acquire the lock after the first instance.",
-                format_exact_nowrap(wait)
-            ),
-            Some(JobWait::Unlimited) => {
-                "It waits without a time limit, so every instance runs the job in turn.".into()
-            }
-            Some(JobWait::Unknown) | None if counts_attempts => {
-                "It does if its retries outlast a run, and it is unknown how long they take.".into()
-            }
-            Some(JobWait::Unknown) | None => format!(
-                "It does if {name} outlasts a run, and that value is unknown. State it with max-wait=…."
-            ),
-        };
-
-        let is_certain = self.finding.is_error();
-        let summary = if is_certain {
-            "another instance waits for the lock, and then runs your job again"
-        } else {
-            "another instance may wait for the lock, and then run your job again"
-        };
-        let release = if !is_certain && query.unmodeled.contains(Unmodeled::NoRelease) {
-            " The text does not show whether the first instance releases the lock."
-        } else {
-            ""
-        };
-        wording(
-            summary,
-            format!(
-                "{waits}{release} This happens without any fault. If a second run only wastes work, state protects=work. If the lock is for one item and not for the run, state workload=update."
-            ),
-        )
-    }
-
-    fn late_start(&self) -> Wording {
-        let late = self.evaluation.measurement(Requirement::Skew).and_then(|skew| skew.required);
-        let is_hold_cut_short = self.lock.has_renewals()
-            && self.lock.profile().renewal_ends_min_hold()
-            && late < Some(self.params.hold);
-        let cause = if self.lock.jobs_wait() && !self.params.once {
-            "The second instance waits for the lock, and then runs the job too."
-        } else if is_hold_cut_short {
-            "With usingDbTime(), the renewal after half of lockAtMostFor ends lockAtLeastFor, so a run that ends just after it frees the lock."
-        } else {
-            "A short run releases the lock early, so an instance whose timer is late or paused finds it free."
-        };
-        wording(format!("{} makes your job run twice", self.required(Requirement::Skew)), cause)
-    }
-
     fn not_tolerated(&self, requirement: Requirement) -> Wording {
         let effect =
             if self.is_leader() { "make your leader step down" } else { "cost you the lock" };
@@ -587,78 +477,6 @@ impl Context<'_> {
         Some(describe_bound(measurement.bound?, &measurement.base))
     }
 
-    /// Words a failover that is missed because nobody is there to take over in time.
-    fn missing_successor(&self) -> Option<Wording> {
-        let failover = self.evaluation.measurement(Requirement::FailoverTime)?;
-        let time = self.upper_bound(Requirement::FailoverTime);
-        let goal = format!("You require {}.", self.required(Requirement::FailoverTime));
-        if let Some(timeout) = premature_timeout(failover) {
-            let timeout = format_exact_nowrap(round_down(timeout));
-            return Some(wording(
-                format!(
-                    "after a crash, the lock stays held for up to {time}, and its waiters give up"
-                ),
-                format!(
-                    "They may try for only {timeout}, so nothing takes over until a new request comes. {goal}"
-                ),
-            ));
-        }
-
-        let summary = match failover.bound?.cause {
-            BoundCause::PodReplacement => {
-                format!("if the leader’s node dies, work stops for {time} or more")
-            }
-            BoundCause::NoPromotion => "after a crash, no replica takes over".into(),
-            _ => return None,
-        };
-        Some(wording(summary, format!("{} {goal}", self.bound(Requirement::FailoverTime)?)))
-    }
-
-    fn slow_failover(&self) -> Wording {
-        let effect = if self.params.workload.is_scheduled() {
-            "your job does not run"
-        } else {
-            "work stops"
-        };
-        let failover = self.evaluation.measurement(Requirement::FailoverTime);
-        let time = self.limit(Requirement::FailoverTime);
-        let (Some(failover), LimitValue::Finite(time)) = (failover, time) else {
-            return wording(
-                format!(
-                    "{}, {effect} for {} or more",
-                    after_crash(self.params),
-                    format_exact_nowrap(self.lock.granted_lease())
-                ),
-                format!("You require {}.", self.required(Requirement::FailoverTime)),
-            );
-        };
-
-        let limit = if self.finding.id == FindingId::FailoverTooSlow {
-            format!("You require {}.", self.required(Requirement::FailoverTime))
-        } else {
-            "If that is too long, state the failover time that you accept (wait=…).".into()
-        };
-        let work = if self.evaluation.query.lacks_work() {
-            " A fix also needs your longest run (work)."
-        } else {
-            ""
-        };
-        let cause = self
-            .bound(Requirement::FailoverTime)
-            .unwrap_or_else(|| format!("That is {}.", failover_sum(&failover.base, time)));
-        // A longer gap in a schedule is checked as the longest that is modeled.
-        let is_capped = failover.base.setup().workload.period() == Some(*ranges::EVERY.end());
-        let condition = if is_capped { " if it is due again within 48\u{a0}h" } else { "" };
-        wording(
-            format!(
-                "{}, {effect} for up to {}{condition}",
-                after_crash(self.params),
-                self.upper_bound(Requirement::FailoverTime)
-            ),
-            format!("{cause} {limit}{work}"),
-        )
-    }
-
     fn unfenced_writes(&self) -> Wording {
         match (self.evaluation.query.lock.storage, self.params.fence_reads) {
             (StorageCheckKind::Fencing, true) => wording(
@@ -676,19 +494,6 @@ impl Context<'_> {
             _ => wording(
                 "a single fault can still cause a lost update",
                 "A holder can lose the lock before its write arrives, say because it pauses for the rest of its lease. That may be rare, but only storage can reject the late write.",
-            ),
-        }
-    }
-
-    fn repeated_job(&self, period: &str) -> Wording {
-        match self.params.schedule {
-            JobTrigger::Cron => wording(
-                "a late instance can run the job again",
-                "The lock is free as soon as the job ends. State your scheduler skew (skew) to get settings that prevent this.",
-            ),
-            JobTrigger::FixedRate | JobTrigger::FixedDelay => wording(
-                format!("your job can run more than once every {period}"),
-                "Each instance has its own timer, and runs the job whenever it finds the lock free.",
             ),
         }
     }

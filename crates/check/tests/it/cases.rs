@@ -434,7 +434,8 @@ fn row_lock_timeout_covers_work_and_pause() {
 
 #[test]
 fn sufficient_durations_are_kept_when_other_settings_change() {
-    let job = *redesigned("library=curator&workload=cron&work=10&pause=5&skew=5").params();
+    let job =
+        *redesigned("library=curator&workload=cron&max-wait=0&work=10&pause=5&skew=5").params();
     assert_eq!((job.lease, job.hold), (seconds(60), seconds(15)));
 }
 

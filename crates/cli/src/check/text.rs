@@ -44,12 +44,12 @@ fn format_locks(scan: &ScanResult, is_verbose: bool) -> String {
         }
     }
 
-    let others = scan.unmodeled_locks().map(|(file, other)| {
-        format!("{}:{}: {}\n  {NOT_MODELED}", file.name, other.line, other.description)
-    });
     let mut shared = SharedConditions::of(locks);
-    let sections: Vec<String> =
-        locks.iter().map(|lock| format_lock(lock, &mut shared, is_verbose)).chain(others).collect();
+    let sections: Vec<String> = locks
+        .iter()
+        .map(|lock| format_lock(lock, &mut shared, is_verbose))
+        .chain(format_unmodeled(scan))
+        .collect();
 
     let mut output = sections.join("\n\n");
     let needs_blank_line = sections.len() > 1 || (is_verbose && !locks.is_empty());
@@ -61,6 +61,20 @@ fn format_locks(scan: &ScanResult, is_verbose: bool) -> String {
         output += &format!("\n{scope}");
     }
     output
+}
+
+/// Lists the locks that are not modeled, if there are any.
+fn format_unmodeled(scan: &ScanResult) -> Option<String> {
+    let locks = scan.unmodeled_locks();
+    let lines: Vec<String> = locks
+        .map(|(file, other)| format!("{}:{}: {}", file.name, other.line, other.description))
+        .collect();
+    let reason = match lines.len() {
+        0 => return None,
+        1 => NOT_MODELED.into(),
+        count => format!("Not checked, because these {count} locks are not modeled."),
+    };
+    Some(format!("{}\n  {reason}", lines.join("\n")))
 }
 
 /// Says what to state so that the requirements depend on no guess, if any do.

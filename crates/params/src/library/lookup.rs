@@ -102,6 +102,13 @@ impl Params {
         (schema::USING.is_relevant)(self) && self.using != UsingMode::Retried
     }
 
+    /// Returns whether the clients run a job with a library that can wait for the lock, although a job
+    /// in the model of its service makes a single attempt.
+    pub fn has_unmodeled_job_wait(&self) -> bool {
+        self.workload.is_scheduled()
+            && matches!(self.library, Some(LibraryId::Curator | LibraryId::Etcd))
+    }
+
     /// Applies the settings and the client behavior of the selected library, if any, to `setup`.
     pub(crate) fn configure_library(&self, setup: &mut Setup) {
         if let Some(library) = self.library() {

@@ -29,6 +29,12 @@ pub static SET_NX: [ConfigSyntax; 5] = [
                 .reaching(Reach::Factory),
             DELETE,
             EXPIRE,
+            EXPIRE_SECONDS,
+            EXPIRE_MILLIS,
+            renewal(
+                ValueSyntax::DurationWithTimeUnit,
+                &[Positional { call: ".expire", index: 1, count: Some(3) }],
+            ),
         ],
         shared_options: schedulers::SPRING,
         ..base(Dialect::Java)
@@ -40,6 +46,8 @@ pub static SET_NX: [ConfigSyntax; 5] = [
             expiry(ValueSyntax::MILLIS, &[AfterWord("PX"), Named("PX"), Named("px")]),
             DELETE,
             EXPIRE,
+            EXPIRE_SECONDS,
+            EXPIRE_MILLIS,
         ],
         ..base(Dialect::JavaScript)
     },
@@ -50,6 +58,8 @@ pub static SET_NX: [ConfigSyntax; 5] = [
             expiry(ValueSyntax::MILLIS, &[Named("px")]),
             DELETE,
             EXPIRE,
+            EXPIRE_SECONDS,
+            EXPIRE_MILLIS,
         ],
         ..base(Dialect::Python)
     },
@@ -70,6 +80,15 @@ pub static SET_NX: [ConfigSyntax; 5] = [
             expiry(ValueSyntax::MILLIS, &[AfterWord("PX")]),
             DELETE,
             EXPIRE,
+            renewal(
+                ValueSyntax::NANOS,
+                &[
+                    Positional { call: ".Expire", index: 2, count: Some(3) },
+                    Positional { call: ".Expire", index: 1, count: Some(2) },
+                    Positional { call: ".PExpire", index: 2, count: Some(3) },
+                    Positional { call: ".PExpire", index: 1, count: Some(2) },
+                ],
+            ),
         ],
         ..base(Dialect::Go)
     },
@@ -104,6 +123,17 @@ const EXPIRE: OptionSyntax = OptionSyntax::new(
 )
 .reaching(Reach::SameKey);
 
+const EXPIRE_SECONDS: OptionSyntax =
+    renewal(ValueSyntax::SECONDS, &[Positional { call: ".expire", index: 1, count: Some(2) }]);
+
+const EXPIRE_MILLIS: OptionSyntax = renewal(
+    ValueSyntax::MILLIS,
+    &[
+        Positional { call: ".pexpire", index: 1, count: None },
+        Positional { call: ".pExpire", index: 1, count: None },
+    ],
+);
+
 const EXTERNAL: &[ExternalSetting] = &[
     ExternalSetting::unless(&LEASE, &[]),
     ExternalSetting::unless(&RELEASE, &[]),
@@ -126,4 +156,8 @@ const fn set(call: &'static str, evidence: &'static [&'static str]) -> LockSynta
 
 const fn expiry(value: ValueSyntax, sites: &'static [Site]) -> OptionSyntax {
     OptionSyntax::new("the expiry", &LEASE, value, sites)
+}
+
+const fn renewal(value: ValueSyntax, sites: &'static [Site]) -> OptionSyntax {
+    OptionSyntax::renewal_duration(value, Reach::SameKey, sites)
 }

@@ -5,7 +5,7 @@ use std::ops::RangeInclusive;
 
 use crate::keyword_enum;
 use crate::params::Params;
-use crate::schema::Key;
+use crate::schema::{Key, LEASE};
 
 keyword_enum! {
     /// Something in a text that changes how its lock behaves, and that the model does not have.
@@ -22,6 +22,10 @@ keyword_enum! {
         RenewalOptions = "renewal-options",
         /// A renewal that adds to the remaining lease, instead of starting a new one.
         AdditiveRenewal = "additive-renewal",
+        /// A renewal for a duration that is not known to be the lease.
+        RenewalDuration = "renewal-duration",
+        /// A redis-py renewal in a thread that may not have the lock's token.
+        ThreadLocalToken = "thread-local-token",
         /// A waiter's own backoff or time limit.
         Backoff = "backoff",
         /// Another way to choose the next holder, such as a fair lock's queue or a spin lock's backoff.
@@ -90,6 +94,8 @@ pub struct ConfigSyntax {
     pub blocking_calls: &'static [&'static str],
     /// Evidence that the text gives the [`blocking_calls`](Self::blocking_calls) a time limit.
     pub time_limits: &'static [&'static str],
+    /// Evidence of a call that makes one attempt, in place of the [`blocking_calls`](Self::blocking_calls).
+    pub single_attempts: &'static [&'static str],
     /// The names that identify the library in an excerpt that has none of the `locks`.
     pub excerpt_markers: &'static [&'static str],
     /// Whether a lock is a line with a bare `SET … NX` command, rather than one of the `locks`.
@@ -135,6 +141,7 @@ impl ConfigSyntax {
             default_provider: &[],
             blocking_calls: &[],
             time_limits: &[],
+            single_attempts: &[],
             excerpt_markers: &[],
             is_command: false,
             options: &[],
@@ -241,6 +248,7 @@ pub struct OptionSyntax {
     /// How the setting follows from the option's value, unless the two are the same.
     pub derivation: Option<Derivation>,
     /// A setting, and the URL value of the option if it has the same name or value as that setting.
+    /// An option that [`adds`](Self::adds) something does so only if it differs from that setting.
     pub if_same_as: Option<(&'static Key, &'static str)>,
     /// Evidence without which the option belongs to something else. Empty if its name is distinctive.
     pub requires: &'static [&'static str],
@@ -248,6 +256,8 @@ pub struct OptionSyntax {
     pub unless: &'static [&'static str],
     /// The names of the options that decide the setting instead, if the same lock has one of them.
     pub yields_to: &'static [&'static str],
+    /// Returns why the library rejects a string as the option's value, if it does.
+    pub rejects_text: fn(&str) -> Option<&'static str>,
     /// Returns whether a new value for these settings can be written in place of the old one.
     pub is_editable: fn(&Params) -> bool,
 }
@@ -261,6 +271,19 @@ impl OptionSyntax {
     ) -> OptionSyntax {
         let option = OptionSyntax::unmodeled(name, ValueSyntax::Fixed("on"), sites);
         OptionSyntax { adds: Some(feature), reach: Reach::AllLocks, ..option }
+    }
+
+    /// Describes the duration that a call renews a lock for, which is modeled only if it is the lease.
+    pub(super) const fn renewal_duration(
+        value: ValueSyntax,
+        reach: Reach,
+        sites: &'static [Site],
+    ) -> OptionSyntax {
+        OptionSyntax {
+            adds: Some(Unmodeled::RenewalDuration),
+            if_same_as: Some((&LEASE, "off")),
+            ..OptionSyntax::unmodeled("the renewal’s duration", value, sites).reaching(reach)
+        }
     }
 
     pub(super) const fn new(
@@ -304,6 +327,7 @@ impl OptionSyntax {
             requires: &[],
             unless: &[],
             yields_to: &[],
+            rejects_text: |_| None,
             is_editable: |_| true,
         }
     }
@@ -417,7 +441,7 @@ pub enum Site {
         /// The evidence.
         without: &'static str,
     },
-    /// A call whose argument is a Go variable that is assigned, as one of two, from one of certain calls.
+    /// A call whose argument is a Go context that derives from one of certain calls.
     CallWithResultOf {
         /// The call.
         call: &'static str,
@@ -446,6 +470,10 @@ pub enum Site {
         /// The value, without quotes.
         value: &'static str,
     },
+    /// `name: value` with a value that counts as true in YAML or Patroni, such as `True`, `yes` or `1`.
+    Enabled(&'static str),
+    /// `name: value` with a number that is zero or negative.
+    NotPositive(&'static str),
     /// `name: value` with any value but `except`.
     PairExcept {
         /// The key of the entry.

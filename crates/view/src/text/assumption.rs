@@ -68,7 +68,13 @@ fn wording(assumption: Assumption) -> String {
             ", which is 5% of the expiry.",
         ),
         Assumption::SoundDeployment => {
-            "the deployment is sound. No run shows what standby=off, cache=local or user-timeout does, but the limits do."
+            "the deployment is sound. No run shows what standby=off, cache=local, scheduled-jobs or user-timeout does, but the limits do."
+        }
+        Assumption::SingleAttempt => {
+            "a job makes one attempt (max-wait=0). By default, it waits for the lock, and then runs again."
+        }
+        Assumption::OwnRecheck => {
+            "your code calls Proclaim after Campaign, which alone can elect a client whose key has expired (recheck=off)."
         }
         Assumption::OneCopyPerServer => {
             "a server runs one copy of the task at a time. Laravel starts another, because the lock has expired."

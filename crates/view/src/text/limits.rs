@@ -159,9 +159,10 @@ pub fn describe_deployment(lock: &Resolved, kind: LimitKind) -> Option<String> {
         && (schema::STANDBY.is_relevant)(params)
         && params.deployment.has_standby.is_none();
 
-    if params.library == Some(LibraryId::Laravel)
-        && params.deployment.cache != Some(CacheScope::Shared)
-    {
+    let is_laravel = params.library == Some(LibraryId::Laravel);
+    if is_laravel && params.deployment.cache == Some(CacheScope::Process) {
+        Some("This holds only with another cache, because a lock in the array store excludes nothing.".into())
+    } else if is_laravel && params.deployment.cache != Some(CacheScope::Shared) {
         Some("This holds on one server. The lock excludes other servers only if they share its cache (cache=shared), which the default store does not.".into())
     } else if may_be_alone && kind == LimitKind::Failover {
         Some(format!(

@@ -9,8 +9,8 @@ use locksim_model::{
 };
 use locksim_params::presets::service_defaults;
 use locksim_params::schema::{
-    ABORT, CHECK, FENCE_READS, LAG, OUTAGE_MODE, PAUSE, PAUSE_AT, RELEASE, RENEW, RETRY_WORK,
-    STARTS, WORK,
+    ABORT, CHECK, FENCE_READS, LAG, MAX_WAIT, OUTAGE_MODE, PAUSE, PAUSE_AT, RELEASE, RENEW,
+    RETRY_WORK, STARTS, WORK,
 };
 use locksim_params::{
     ClientABehavior, Key, Params, PauseMeaning, RenewalChoice, Resolved, Scenario, changed_options,
@@ -306,6 +306,7 @@ pub fn describe_options_except(run: &Resolved, omitted: &[&Key]) -> String {
     // The scenario's description already includes the outage mode.
     let options = changed_options(run).filter(|key| **key != OUTAGE_MODE && !omitted.contains(key));
     let options = options.filter(|key| **key != RELEASE || run.setup().has_releases());
+    let options = options.filter(|key| **key != MAX_WAIT || !run.params().has_unmodeled_job_wait());
     // Curator's latch has a rule of its own.
     let aborts = run.setup().clients[ClientId::B].abort == AbortPolicy::OnLocalExpiry;
     let options = options.filter(|key| **key != ABORT || aborts);

@@ -124,8 +124,7 @@ impl Evaluation {
             };
         }
 
-        let lacks_thread = (schema::SCHEDULED_JOBS.is_relevant)(lock)
-            && deployment.scheduled_jobs > Some(deployment.scheduler_threads);
+        let lacks_thread = (schema::SCHEDULED_JOBS.is_relevant)(lock) && deployment.lacks_thread();
         let cause = measurement.bound.map(|bound| bound.cause);
         match requirement {
             Requirement::Skew if lacks_thread => Some(UncheckedReason::BusyScheduler),

@@ -11,6 +11,7 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
     locks: &[LockSyntax::new("InterProcessMutex"), LockSyntax::new("LeaderLatch")],
     clients: &["CuratorFrameworkFactory.newClient", "CuratorFrameworkFactory.builder"],
     blocking_calls: &[".acquire()"],
+    single_attempts: &[".acquire(0,", ".acquire(0l,"],
     providers: &["connectionStateErrorPolicy", "simulatedSessionExpirationPercent"],
     options: &[
         OptionSyntax {

@@ -123,7 +123,8 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
             &RECHECK,
             Unit::Choice(&[("on", "followed by Proclaim"), ("off", "alone")]),
         )
-        .only_when(FieldCondition::Leader),
+        .only_when(FieldCondition::Leader)
+        .without_default(),
     ],
     adjust: None,
     manages_storage: false,

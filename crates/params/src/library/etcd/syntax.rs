@@ -8,7 +8,8 @@ use crate::library::syntax::{
 use crate::schema::{LEASE, RECHECK, RECONNECT, RENEW, SILENCE_TIMEOUT, WORKLOAD};
 
 /// Evidence of a context with a deadline.
-const TIME_LIMITS: &[&str] = &[".withtimeout(", ".withdeadline("];
+const TIME_LIMITS: &[&str] =
+    &[".withtimeout(", ".withtimeoutcause(", ".withdeadline(", ".withdeadlinecause("];
 
 pub static SYNTAX: ConfigSyntax = ConfigSyntax {
     package: &[".newmutex(", ".newlocker(", ".newelection("],
@@ -18,6 +19,7 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
     }],
     blocking_calls: &[".lock(ctx", ".lock(context."],
     time_limits: TIME_LIMITS,
+    single_attempts: &[".trylock("],
     excerpt_markers: &["concurrency.NewMutex", "concurrency.NewElection", "concurrency.WithTTL"],
     connections: &["clientv3.Config"],
     tuning: &[

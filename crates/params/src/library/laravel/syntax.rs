@@ -39,7 +39,7 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
         OptionSyntax::new(
             "The schedule",
             &EVERY,
-            ValueSyntax::Opaque("the runs of this schedule are not evenly spaced"),
+            ValueSyntax::Opaque("the runs of this schedule may not be evenly spaced"),
             &[
                 Call("twiceDaily"),
                 Call("twiceDailyAt"),

@@ -89,6 +89,11 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
         OptionSyntax::new("extend()", &RENEW, ValueSyntax::RENEWAL, &[Mention(".extend")])
             .implying(&USING, "off")
             .reaching(Reach::Receiver),
+        OptionSyntax::renewal_duration(
+            ValueSyntax::MILLIS,
+            Reach::Receiver,
+            &[Argument(".extend")],
+        ),
         // With `using()`, the retries belong around the call.
         OptionSyntax {
             is_editable: |params| !params.renews(),

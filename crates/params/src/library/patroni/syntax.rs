@@ -1,6 +1,8 @@
 //! How Patroni is configured in code.
 
-use crate::library::syntax::Site::{Entry, Mention, Named, Pair, PairExcept, TopLevel};
+use crate::library::syntax::Site::{
+    Enabled, Entry, Mention, Named, NotPositive, Pair, PairExcept, TopLevel,
+};
 use crate::library::syntax::{
     ConfigSyntax, Dialect, OptionSyntax, Site, Template, Unmodeled, ValueSyntax,
 };
@@ -90,12 +92,7 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
             ],
         )
         .requiring(OWN_FILE),
-        OptionSyntax::new(
-            "pause",
-            &STANDBY,
-            ValueSyntax::Fixed("off"),
-            &[Pair { name: "pause", value: "true" }],
-        ),
+        OptionSyntax::new("pause", &STANDBY, ValueSyntax::Fixed("off"), &[Enabled("pause")]),
         OptionSyntax {
             yields_to: &["pause"],
             ..OptionSyntax::new(
@@ -104,11 +101,7 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
                 ValueSyntax::Opaque(
                     "this member may not be promoted, and the others have files of their own",
                 ),
-                &[
-                    Pair { name: "nofailover", value: "true" },
-                    Pair { name: "nofailover", value: "True" },
-                    Pair { name: "failover_priority", value: "0" },
-                ],
+                &[Enabled("nofailover"), NotPositive("failover_priority")],
             )
         },
         OptionSyntax::adding("etcd", Unmodeled::EtcdV2, &[TopLevel("etcd")]),

@@ -198,7 +198,8 @@ pub static GUIDE: LibraryGuide = LibraryGuide {
         },
         LibraryNote {
             topic: NoteTopic::Renewal,
-            text: "The limits assume that you renew with reacquire(). extend() adds to the remaining \
+            text: "The limits assume that you renew with reacquire(), which needs thread_local=False in \
+            another thread. extend() adds to the remaining \
             time unless you pass replace_ttl=True, so the lock can then outlive a crash for much longer.",
         },
     ],

@@ -1,7 +1,9 @@
 //! How redis-py is configured in code.
 
 use crate::library::schedulers;
-use crate::library::syntax::Site::{Call, CallWithout, Keyword, Mention, Named, Pair, Positional};
+use crate::library::syntax::Site::{
+    Argument, Call, CallWithout, Keyword, Mention, Named, Pair, Positional,
+};
 use crate::library::syntax::{
     ConfigSyntax, Derivation, Dialect, LockSyntax, OptionSyntax, Reach, Template, Unmodeled,
     ValueSyntax,
@@ -144,6 +146,21 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
             &[CallWithout { call: ".extend", without: "true" }],
         )
         .reaching(Reach::Receiver),
+        OptionSyntax::renewal_duration(
+            ValueSyntax::SECONDS,
+            Reach::Receiver,
+            &[Argument(".extend"), Keyword { call: ".extend", name: "additional_time" }],
+        ),
+        OptionSyntax {
+            unless: &["thread_local=false"],
+            ..OptionSyntax::adding(
+                "a renewal without thread_local=False",
+                Unmodeled::ThreadLocalToken,
+                &[Mention(".reacquire"), Mention(".extend")],
+            )
+            .requiring(&["thread(", "thread)", "timer(", "threadpoolexecutor("])
+            .reaching(Reach::Receiver)
+        },
     ],
     shared_options: schedulers::UNREAD,
     templates: &[

@@ -3,10 +3,31 @@
 use crate::library::schedulers;
 use crate::library::syntax::Site::{Argument, Call, Keyword, Named, Positional};
 use crate::library::syntax::{
-    ConfigSyntax, Dialect, ExternalSetting, LockScope, LockSyntax, OptionSyntax, Reach, Template,
-    Unmodeled, ValueSyntax,
+    ConfigSyntax, Dialect, ExternalSetting, LockScope, LockSyntax, OptionSyntax, Reach, Site,
+    Template, Unmodeled, ValueSyntax,
 };
-use crate::schema::{DB_TIME, EVERY, HOLD, LEASE, RENEW, REQUEST_TIMEOUT, SCHEDULE};
+use crate::schema::{DB_TIME, EVERY, HOLD, Key, LEASE, RENEW, REQUEST_TIMEOUT, SCHEDULE};
+
+/// Describes a duration of the lock. As a string, that is in ISO 8601 or one whole number with its unit
+/// (`StringToDurationConverter`).
+const fn duration(name: &'static str, key: &'static Key, sites: &'static [Site]) -> OptionSyntax {
+    OptionSyntax {
+        rejects_text: |text| {
+            let unit = text.trim_start_matches(|letter: char| letter.is_ascii_digit());
+            let is_known = |known: &&str| known.eq_ignore_ascii_case(unit);
+            if text.starts_with('P')
+                || ["", "ns", "us", "ms", "s", "m", "h", "d"].iter().any(is_known)
+            {
+                None
+            } else {
+                Some(
+                    "ShedLock throws an exception for this spelling, and accepts one such as 90m or PT1H30M",
+                )
+            }
+        },
+        ..OptionSyntax::new(name, key, ValueSyntax::MILLIS, sites)
+    }
+}
 
 pub static SYNTAX: ConfigSyntax = ConfigSyntax {
     package: &["shedlock", "schedulerlock", "lockatmostfor"],
@@ -30,54 +51,32 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
         )
         .requiring(&["pgsimpledatasource"])
         .zero_selects("none"),
-        OptionSyntax::new(
+        duration(
             "lockAtMostFor",
             &LEASE,
-            ValueSyntax::MILLIS,
             &[
                 Named("lockAtMostFor"),
                 Positional { call: "LockConfiguration", index: 2, count: Some(4) },
             ],
         ),
-        OptionSyntax::new(
-            "lockAtMostForString",
-            &LEASE,
-            ValueSyntax::MILLIS,
-            &[Named("lockAtMostForString")],
-        ),
+        duration("lockAtMostForString", &LEASE, &[Named("lockAtMostForString")]),
         // A job that needs another lease should set its own.
         OptionSyntax {
             is_editable: |_| false,
-            ..OptionSyntax::new(
-                "defaultLockAtMostFor",
-                &LEASE,
-                ValueSyntax::MILLIS,
-                &[Named("defaultLockAtMostFor")],
-            )
-            .reaching(Reach::AllLocks)
+            ..duration("defaultLockAtMostFor", &LEASE, &[Named("defaultLockAtMostFor")])
+                .reaching(Reach::AllLocks)
         },
-        OptionSyntax::new(
+        duration(
             "lockAtLeastFor",
             &HOLD,
-            ValueSyntax::MILLIS,
             &[
                 Named("lockAtLeastFor"),
                 Positional { call: "LockConfiguration", index: 3, count: Some(4) },
             ],
         ),
-        OptionSyntax::new(
-            "lockAtLeastForString",
-            &HOLD,
-            ValueSyntax::MILLIS,
-            &[Named("lockAtLeastForString")],
-        ),
-        OptionSyntax::new(
-            "defaultLockAtLeastFor",
-            &HOLD,
-            ValueSyntax::MILLIS,
-            &[Named("defaultLockAtLeastFor")],
-        )
-        .reaching(Reach::AllLocks),
+        duration("lockAtLeastForString", &HOLD, &[Named("lockAtLeastForString")]),
+        duration("defaultLockAtLeastFor", &HOLD, &[Named("defaultLockAtLeastFor")])
+            .reaching(Reach::AllLocks),
         OptionSyntax::adding(
             "the lock provider",
             Unmodeled::Provider,
