@@ -19,6 +19,7 @@
 //! | `no-release` | a `@Scheduled` method that takes a lock, without any release | `skew`, and whether a minimum hold ends before the next run; there is no fix either |
 //! | `blocking-job` | a job whose call waits without a time limit, so that every instance runs it in turn: Curator’s `acquire()` or etcd’s `Lock()`, unless `max-wait` sets a limit | `skew`, the minimum hold, the failover time; a cron job also gets the error `waiter-repeats-job` |
 //! | `zero-timeout` | a Patroni timeout of 0, which is read as its minimum | nothing; it is an error without a fix |
+//! | `rejected-spelling` | a ShedLock duration such as `1h30m`, which is read as it was meant | nothing; it is an error without a fix |
 //! | `short-watchdog` | a `lockWatchdogTimeout` below 100 ms, which was probably meant in seconds | everything; it is an error without a fix |
 //! | `ignored-setting` | a timeout at the top level of Patroni’s own file | nothing; it is a warning |
 //! | `watchdog` | Patroni’s required watchdog | nothing; it removes the note `orphaned-child-process` |
@@ -128,6 +129,7 @@ fn affected_by(feature: Unmodeled, query: &CheckQuery) -> &'static [Requirement]
         // A scheduler can only delay a failover, so one that is too slow still has to be measured.
         Unmodeled::Scheduler
         | Unmodeled::ZeroTimeout
+        | Unmodeled::RejectedSpelling
         | Unmodeled::IgnoredSetting
         | Unmodeled::ShortWatchdog
         | Unmodeled::Watchdog => &[],

@@ -206,12 +206,12 @@ fn can_propose_fix(current: &Evaluation) -> bool {
     // A lock that is held across runs sets the job's real rate, which a fix must not change.
     let sets_rate = query.unmodeled.contains(Unmodeled::NoRelease)
         || (current.fails(Requirement::Period) && query.lock.hold >= query.lock.every * 2);
-    // A fix would start from the library’s minimum, and leave the zero in place.
-    let has_zero = query.unmodeled.contains(Unmodeled::ZeroTimeout);
+    // A fix would start from the value that was checked, and leave the one in the text in place.
+    let is_miswritten = query.has_miswritten_value();
     // With enough contention, a wait without a limit uses up any lease.
     let waits_too_long =
         query.lock.tries.is_none() && current.finding(FindingId::WaitConsumesLease).is_some();
-    if has_zero || is_blind || sets_rate || waits_too_long {
+    if is_miswritten || is_blind || sets_rate || waits_too_long {
         return false;
     }
     current.can_simulate()

@@ -289,6 +289,12 @@ impl CheckQuery {
         fences || [&schema::SERVICE, &schema::STORAGE].contains(&key) || has_effect(&self.lock, key)
     }
 
+    /// Returns whether the text has a value that its library does not take as it is written.
+    pub fn has_miswritten_value(&self) -> bool {
+        self.unmodeled.contains(Unmodeled::ZeroTimeout)
+            || self.unmodeled.contains(Unmodeled::RejectedSpelling)
+    }
+
     /// Returns what the model lacks for this lock, whether a text shows that or the settings do.
     pub fn unmodeled_features(&self) -> KeywordSet<Unmodeled> {
         let blocks = self.lock.has_unmodeled_job_wait()

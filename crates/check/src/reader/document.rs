@@ -105,7 +105,11 @@ pub fn read(text: &str) -> Result<Document, ReadError> {
 /// Returns whether `text`, in which `locks` were found, is a diff.
 fn is_diff(text: &str, locks: &[FoundLock]) -> bool {
     // A quoted or indented diff has the same margin on each line.
-    let hunk = text.lines().find_map(|line| line.split_once("@@ -"));
+    let is_margin = |start: &str| {
+        start.trim_start_matches([' ', '\t', '>']).is_empty() || start.starts_with('\u{1b}')
+    };
+    let hunk =
+        text.lines().filter_map(|line| line.split_once("@@ -")).find(|(start, _)| is_margin(start));
     let margin = hunk.map_or("", |(margin, _)| margin);
     let lines = || text.lines().map(|line| line.strip_prefix(margin).unwrap_or(line));
     let has_change = lines()

@@ -4,6 +4,7 @@
 //! assignments only, so that whatever it misses counts as a guess.
 
 use std::collections::BTreeSet;
+use std::iter::successors;
 
 use locksim_params::library::syntax::Dialect;
 
@@ -53,6 +54,9 @@ pub fn derives_from(source: &Source, value: &Tokens, origins: &[&str]) -> bool {
     let mut seen = BTreeSet::new();
     while let Some(expression) = pending.pop() {
         let code = source.compact(expression.clone());
+        if code.starts_with("context.withoutcancel(") {
+            continue;
+        }
         if origins.iter().any(|origin| code.contains(origin)) {
             return true;
         }
@@ -60,14 +64,30 @@ pub fn derives_from(source: &Source, value: &Tokens, origins: &[&str]) -> bool {
         let is_variable = |at: &usize| {
             source.kind(*at) == Some(Kind::Word) && !matches!(source.at(at + 1), "." | "(")
         };
-        for name in expression.filter(is_variable).map(|at| source.at(at)) {
-            if seen.len() < MAX_STEPS && seen.insert(name) {
-                let uses = source.occurrences(name).iter();
-                pending.extend(uses.filter_map(|at| assigned_value(source, *at)).take(MAX_STEPS));
+        for variable in expression.filter(is_variable) {
+            if seen.len() < MAX_STEPS && seen.insert(variable) {
+                let uses =
+                    source.occurrences(source.at(variable)).iter().take(MAX_STEPS * MAX_STEPS);
+                let targets = uses.filter(|at| may_set(source, **at, variable));
+                pending.extend(targets.filter_map(|at| assigned_value(source, *at)));
             }
         }
     }
     false
+}
+
+/// Returns whether an assignment to the name at `target` may decide the same name at `variable`.
+fn may_set(source: &Source, target: usize, variable: usize) -> bool {
+    let is_field = |at| source.before(at, 1) == ".";
+    if is_field(target) || is_field(variable) {
+        return is_field(target) && is_field(variable);
+    }
+    let function = |at| {
+        successors(source.parent(at), |open| source.parent(*open))
+            .filter(|open| source.at(*open) == "{")
+            .last()
+    };
+    target < variable && function(target).is_none_or(|body| Some(body) == function(variable))
 }
 
 /// Returns the value of the assignment that has the name at `target` on its left side, if any does.

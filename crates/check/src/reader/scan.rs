@@ -7,12 +7,12 @@ use locksim_params::{CONNECTION_KEYS, Key, Keyword as _, schema};
 pub(super) use readings::to_url_value;
 
 use super::constants::{Origin, is_redeclared};
-use super::evaluate::evaluate;
+use super::evaluate::{evaluate, parse_number};
 use super::flow::reaches_lock;
 use super::lock::{FoundLock, LockKind, Reading, Role};
 use super::sites::{LockSite, Occurrence, declarations, find_locks, find_options};
 use super::source::{Kind, LexerRules, Source, file_dialect};
-use super::values::{OptionValue, interpret};
+use super::values::{OptionValue, bare_unit, interpret};
 use crate::query::{KeySet, KeywordSet, UNKNOWN};
 
 /// The largest number of locks in one text.
@@ -314,8 +314,9 @@ impl<'a> Scan<'a> {
                 .map(|read| read.value)
         };
         self.claims(lock, key).into_iter().any(|(setting, _)| {
-            source.slice(&setting.value) == source.slice(&found.value)
-                || value(found).is_some() && value(found) == value(setting)
+            let is_same_code = source.slice(&setting.value) == source.slice(&found.value)
+                && bare_unit(source, setting) == bare_unit(source, found);
+            is_same_code || value(found).is_some() && value(found) == value(setting)
         })
     }
 
@@ -480,8 +481,11 @@ impl<'a> Scan<'a> {
         if waits_forever || syntax.blocking_calls.is_empty() {
             return None;
         }
-        let tries_once = self.source.mentions(syntax.single_attempts)
-            && !self.source.mentions(syntax.blocking_calls);
+        let source = &self.source;
+        let calls = syntax.timed_calls.iter().flat_map(|name| source.calls(name));
+        let mut limits = calls.filter_map(|call| Some(source.slice(call.arguments.first()?)));
+        let tries_once = source.mentions(syntax.single_attempts)
+            && limits.all(|limit| parse_number(limit) == Some(0.0));
         Some(if tries_once { "0" } else { UNKNOWN })
     }
 
@@ -507,7 +511,12 @@ impl<'a> Scan<'a> {
         let others = self.options_without_key(ordinal);
         readings.extend(others.iter().flat_map(|found| self.readings(found, true)));
         let added = others.iter().filter_map(|found| found.option.adds);
-        let mut unmodeled = KeywordSet::EMPTY.with(added);
+        // No stated value makes the library accept the text.
+        let rejected = readings
+            .iter()
+            .filter_map(|reading| reading.adds)
+            .filter(|feature| *feature == Unmodeled::RejectedSpelling);
+        let mut unmodeled = KeywordSet::EMPTY.with(added.chain(rejected));
         if self.lacks_release_by_job(&readings) {
             unmodeled = unmodeled.with([Unmodeled::NoRelease]);
         }

@@ -359,8 +359,10 @@ fn lock_site(source: &Source, lock: &LockSyntax, call: Call) -> LockSite {
         lock.option_prefix.is_some_and(|prefix| !source.slice(argument).starts_with(prefix))
     };
     // The package may be imported under another name.
+    let is_renamed = call.arguments.iter().skip(1).all(is_unknown_option);
     let may_override = |argument: &&Tokens| {
-        is_unknown_option(argument) && !source.at(argument.start + 2).starts_with("With")
+        let is_option = is_renamed && source.at(argument.start + 2).starts_with("With");
+        is_unknown_option(argument) && !is_option
     };
     LockSite {
         name,

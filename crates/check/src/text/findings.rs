@@ -6,6 +6,7 @@ mod jobs;
 use locksim_model::limits::LimitValue;
 use locksim_model::{Duration, OutageMode, Setup, StorageCheckKind};
 use locksim_params::library::NoteTopic;
+use locksim_params::library::syntax::Unmodeled;
 use locksim_params::{CacheScope, Keyword, Params, Resolved, schema};
 use locksim_view::Resource;
 use locksim_view::text::library::{child_process_caveat, renewer_name, validation_error};
@@ -169,6 +170,14 @@ impl Context<'_> {
         let period = format_exact_nowrap(self.params.every);
         let service = backend_name(self.params.service);
         match self.finding.id {
+            FindingId::InvalidSettings
+                if self.evaluation.query.unmodeled.contains(Unmodeled::RejectedSpelling) =>
+            {
+                wording(
+                    "your library rejects the spelling of a duration",
+                    "ShedLock throws an exception unless it is one whole number with its unit, such as 90m, or in ISO 8601, such as PT1H30M.",
+                )
+            }
             FindingId::InvalidSettings => self.invalid_settings(),
             FindingId::SharedConnection => wording(
                 "two clients can hold your lock at the same time",

@@ -107,14 +107,19 @@ pub fn reader(text: &str, delimiter: u8) -> Reader<&[u8]> {
     builder.delimiter(delimiter).has_headers(false).flexible(true).from_reader(text.as_bytes())
 }
 
-/// Returns whether `row` is a header. A single title, such as "email", may be a student's answer.
+/// Returns whether `row` is a header. A single title after a name, such as "email", is a student's answer.
 fn is_header(row: &StringRecord) -> bool {
     // A title may have a link as an example, but not in place of its words.
     let is_answer = |cell: &str| has_solution(cell) && links::before_links(cell).trim().is_empty();
-    let has_names = row.iter().any(|cell| is_name_title(cell) || is_student_title(cell));
-    let has_titles =
-        row.iter().filter(|cell| is_title(cell)).count() > 1 && !row.iter().any(has_solution);
-    row.len() > 1 && !row.iter().any(is_answer) && (has_names || has_titles)
+    if row.len() < 2 || row.iter().any(is_answer) {
+        return false;
+    }
+    if row.iter().any(has_solution) {
+        return row.iter().any(is_name_title);
+    }
+    row.iter().any(|cell| starts_as_name_title(cell) || is_student_title(cell))
+        || is_title(&row[0])
+        || row.iter().filter(|cell| is_title(cell)).count() > 1
 }
 
 fn has_solution(cell: &str) -> bool {
@@ -135,7 +140,10 @@ fn is_student_title(title: &str) -> bool {
 
 /// Returns whether `title` is one such as "Last name" or "First name (as on your ID)".
 fn is_name_title(title: &str) -> bool {
-    let title = title.split('(').next().unwrap_or(title);
+    // Unlike that of a whole name, the remark on a part of one does not say that it is somebody else's.
+    let start = title.split('(').next().unwrap_or(title);
+    let is_part = words(start).any(|word| is_among(&word, &["first middle last given family"]));
+    let title = if is_part { start } else { title };
     words(title).all(|word| is_among(&word, &[NAME_WORDS, NAME_QUALIFIERS]))
         && starts_as_name_title(title)
 }

@@ -137,6 +137,10 @@ fn table_takes_the_name_from_its_column() {
         "Zeitstempel;Vorname;Familienname;Lösung\n5.1.2027;Ann;Lee;@1 @8",
         "Horodateur,Nom complet,Liens\n5/1/2027,Ann Lee,@1 @8",
         "Timestamp,Name of your tutor,Student,Links\n2027-01-05,Dr X,Ann Lee,@1 @8",
+        "Student,Name (tutor),Links\nAnn Lee,Dr X,@1 @8",
+        "Name,Name (of your partner),Links\nAnn Lee,Bob,@1 @8",
+        "Name of student,Solution\nAnn Lee,@1 @8",
+        "Timestamp,Name and matriculation number,Paste the URL\n2027-01-05,Ann Lee,@1 @8",
         "Timestamp,Name,Links such as @2\n2027-01-05,Ann Lee,@1 @8",
     ] {
         assert_full_score(table, "Ann Lee");
@@ -191,6 +195,7 @@ fn student_without_a_link_is_not_taken_for_a_header() {
     assert_eq!(scores(&grade("Ann,\nBob,email\nCy,@1")), ["Ann: 0", "Bob,email: 0", "Cy: 1"]);
     assert_eq!(scores(&grade("Name:\tAnn\t@1\nName:\tBob\t@8")), ["Name: Ann: 1", "Name: Bob: 1"]);
 
+    assert_eq!(scores(&grade("Email,Homework 3\nann@example.org,@1")), ["ann@example.org: 1"]);
     let output = grade("Email,Links\nann@example.org,@1 @8");
     assert_eq!(scores(&output), ["ann@example.org: 2"]);
     assert!(text(&output.stderr).contains("line 1 is a header without the title Name"));

@@ -1,7 +1,7 @@
 //! How a hand-written Redis lock, `SET` with `NX` and an expiry, looks in the usual clients.
 
 use super::schedulers;
-use super::syntax::Site::{AfterWord, Argument, Call, Named, Positional};
+use super::syntax::Site::{AfterWord, Argument, Call, Keyword, Named, Positional};
 use super::syntax::{
     ConfigSyntax, Dialect, ExternalSetting, LockSyntax, OptionSyntax, Reach, Site, ValueSyntax,
 };
@@ -29,7 +29,10 @@ pub static SET_NX: [ConfigSyntax; 5] = [
                 .reaching(Reach::Factory),
             DELETE,
             EXPIRE,
-            EXPIRE_SECONDS,
+            renewal(
+                ValueSyntax::SECONDS,
+                &[Positional { call: ".expire", index: 1, count: Some(2) }],
+            ),
             EXPIRE_MILLIS,
             renewal(
                 ValueSyntax::DurationWithTimeUnit,
@@ -123,14 +126,20 @@ const EXPIRE: OptionSyntax = OptionSyntax::new(
 )
 .reaching(Reach::SameKey);
 
-const EXPIRE_SECONDS: OptionSyntax =
-    renewal(ValueSyntax::SECONDS, &[Positional { call: ".expire", index: 1, count: Some(2) }]);
+const EXPIRE_SECONDS: OptionSyntax = renewal(
+    ValueSyntax::SECONDS,
+    &[
+        Positional { call: ".expire", index: 1, count: None },
+        Keyword { call: ".expire", name: "time" },
+    ],
+);
 
 const EXPIRE_MILLIS: OptionSyntax = renewal(
     ValueSyntax::MILLIS,
     &[
         Positional { call: ".pexpire", index: 1, count: None },
         Positional { call: ".pExpire", index: 1, count: None },
+        Keyword { call: ".pexpire", name: "time" },
     ],
 );
 

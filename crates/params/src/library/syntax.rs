@@ -53,6 +53,8 @@ keyword_enum! {
         WatchdogMargin = "watchdog-margin",
         /// A timeout of zero, which is read as the minimum that the library uses instead.
         ZeroTimeout = "zero-timeout",
+        /// A duration whose spelling ShedLock rejects, and which is read as it was meant.
+        RejectedSpelling = "rejected-spelling",
         /// A Redisson watchdog whose timeout is shorter than one tick of its timer.
         ShortWatchdog = "short-watchdog",
     }
@@ -96,6 +98,8 @@ pub struct ConfigSyntax {
     pub time_limits: &'static [&'static str],
     /// Evidence of a call that makes one attempt, in place of the [`blocking_calls`](Self::blocking_calls).
     pub single_attempts: &'static [&'static str],
+    /// The calls whose first argument limits their wait, and which wait unless that is 0.
+    pub timed_calls: &'static [&'static str],
     /// The names that identify the library in an excerpt that has none of the `locks`.
     pub excerpt_markers: &'static [&'static str],
     /// Whether a lock is a line with a bare `SET … NX` command, rather than one of the `locks`.
@@ -142,6 +146,7 @@ impl ConfigSyntax {
             blocking_calls: &[],
             time_limits: &[],
             single_attempts: &[],
+            timed_calls: &[],
             excerpt_markers: &[],
             is_command: false,
             options: &[],
@@ -256,8 +261,8 @@ pub struct OptionSyntax {
     pub unless: &'static [&'static str],
     /// The names of the options that decide the setting instead, if the same lock has one of them.
     pub yields_to: &'static [&'static str],
-    /// Returns why the library rejects a string as the option's value, if it does.
-    pub rejects_text: fn(&str) -> Option<&'static str>,
+    /// Returns whether the library can parse a string as the option's value.
+    pub accepts_text: fn(&str) -> bool,
     /// Returns whether a new value for these settings can be written in place of the old one.
     pub is_editable: fn(&Params) -> bool,
 }
@@ -327,7 +332,7 @@ impl OptionSyntax {
             requires: &[],
             unless: &[],
             yields_to: &[],
-            rejects_text: |_| None,
+            accepts_text: |_| true,
             is_editable: |_| true,
         }
     }

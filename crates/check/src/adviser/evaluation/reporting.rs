@@ -84,14 +84,10 @@ impl Evaluation {
             errors.push(Finding { requirement: None, ..cause });
         }
 
-        if self.has_zero_timeout() && !self.fails(Requirement::LibraryRules) {
+        if self.query.has_miswritten_value() && !self.fails(Requirement::LibraryRules) {
             errors.push(Finding::new(FindingId::InvalidSettings, None));
         }
         errors
-    }
-
-    fn has_zero_timeout(&self) -> bool {
-        self.query.unmodeled.contains(Unmodeled::ZeroTimeout)
     }
 
     /// Returns the warnings and notes that follow from the measurements.
@@ -107,7 +103,7 @@ impl Evaluation {
         let strict = self.without_allowed_faults();
         let misses_nothing = !self.measurements.iter().any(|(_, measurement)| measurement.fails());
         if misses_nothing
-            && !self.has_zero_timeout()
+            && !self.query.has_miswritten_value()
             && let Some(tight) = strict.first_without_margin(&lock)
         {
             warnings.push(about(FindingId::LowMargin, tight, strict.with_margin()));

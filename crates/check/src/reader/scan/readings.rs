@@ -52,10 +52,6 @@ impl<'a> Scan<'a> {
             return [unknown(option.key, remark)].into_iter().chain(implied).collect();
         };
 
-        if let Some(remark) = interpreted.text().and_then(option.rejects_text) {
-            return vec![unknown(option.key, remark)];
-        }
-
         let origin = interpreted.origin();
         let is_fallback = origin == Origin::Fallback;
         if interpreted.value == OptionValue::Unset
@@ -65,7 +61,8 @@ impl<'a> Scan<'a> {
             return vec![fixed(unset)];
         }
 
-        let mut adds = None;
+        let is_accepted = interpreted.text().is_none_or(option.accepts_text);
+        let mut adds = if is_accepted { None } else { Some(Unmodeled::RejectedSpelling) };
         let url_value = match option.if_zero {
             Some(minimum) if interpreted.value == OptionValue::Seconds(0.0) => {
                 adds = Some(Unmodeled::ZeroTimeout);

@@ -11,7 +11,8 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
     locks: &[LockSyntax::new("InterProcessMutex"), LockSyntax::new("LeaderLatch")],
     clients: &["CuratorFrameworkFactory.newClient", "CuratorFrameworkFactory.builder"],
     blocking_calls: &[".acquire()"],
-    single_attempts: &[".acquire(0,", ".acquire(0l,"],
+    single_attempts: &[".acquire(0,", ".acquire(0l,", ".hasleadership("],
+    timed_calls: &[".acquire", ".await"],
     providers: &["connectionStateErrorPolicy", "simulatedSessionExpirationPercent"],
     options: &[
         OptionSyntax {

@@ -20,6 +20,7 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
     blocking_calls: &[".lock(ctx", ".lock(context."],
     time_limits: TIME_LIMITS,
     single_attempts: &[".trylock("],
+    timed_calls: &[".Lock"],
     excerpt_markers: &["concurrency.NewMutex", "concurrency.NewElection", "concurrency.WithTTL"],
     connections: &["clientv3.Config"],
     tuning: &[

@@ -92,7 +92,10 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
         OptionSyntax::renewal_duration(
             ValueSyntax::MILLIS,
             Reach::Receiver,
-            &[Argument(".extend")],
+            &[
+                Positional { call: ".extend", index: 0, count: Some(1) },
+                Positional { call: ".extend", index: 1, count: None },
+            ],
         ),
         // With `using()`, the retries belong around the call.
         OptionSyntax {

@@ -146,11 +146,15 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
             &[CallWithout { call: ".extend", without: "true" }],
         )
         .reaching(Reach::Receiver),
-        OptionSyntax::renewal_duration(
-            ValueSyntax::SECONDS,
-            Reach::Receiver,
-            &[Argument(".extend"), Keyword { call: ".extend", name: "additional_time" }],
-        ),
+        OptionSyntax {
+            unless: &[".timeout,replace_ttl=true", ".timeout,true)"],
+            ..OptionSyntax::renewal_duration(
+                ValueSyntax::SECONDS,
+                Reach::Receiver,
+                &[Argument(".extend"), Keyword { call: ".extend", name: "additional_time" }],
+            )
+            .requiring(&["replace_ttl=true", ",true)"])
+        },
         OptionSyntax {
             unless: &["thread_local=false"],
             ..OptionSyntax::adding(
@@ -158,7 +162,13 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
                 Unmodeled::ThreadLocalToken,
                 &[Mention(".reacquire"), Mention(".extend")],
             )
-            .requiring(&["thread(", "thread)", "timer(", "threadpoolexecutor("])
+            .requiring(&[
+                "threading.thread",
+                "threading.timer",
+                "fromthreadingimport",
+                "threadpoolexecutor(",
+                "backgroundscheduler(",
+            ])
             .reaching(Reach::Receiver)
         },
     ],

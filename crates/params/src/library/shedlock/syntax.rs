@@ -12,18 +12,11 @@ use crate::schema::{DB_TIME, EVERY, HOLD, Key, LEASE, RENEW, REQUEST_TIMEOUT, SC
 /// (`StringToDurationConverter`).
 const fn duration(name: &'static str, key: &'static Key, sites: &'static [Site]) -> OptionSyntax {
     OptionSyntax {
-        rejects_text: |text| {
+        accepts_text: |text| {
+            let text = text.trim_start_matches('+');
             let unit = text.trim_start_matches(|letter: char| letter.is_ascii_digit());
             let is_known = |known: &&str| known.eq_ignore_ascii_case(unit);
-            if text.starts_with('P')
-                || ["", "ns", "us", "ms", "s", "m", "h", "d"].iter().any(is_known)
-            {
-                None
-            } else {
-                Some(
-                    "ShedLock throws an exception for this spelling, and accepts one such as 90m or PT1H30M",
-                )
-            }
+            text.starts_with('P') || ["", "ns", "us", "ms", "s", "m", "h", "d"].iter().any(is_known)
         },
         ..OptionSyntax::new(name, key, ValueSyntax::MILLIS, sites)
     }
