@@ -424,6 +424,9 @@ fn find_site(source: &Source, option: &'static OptionSyntax, site: Site) -> Vec<
             Some(at(key..value.end, value))
         })
     };
+    let entries_with = |name: &'static str, is_match: &dyn Fn(&str) -> bool| {
+        entries_named(name).filter(|entry| is_match(unquote(source.slice(&entry.value)))).collect()
+    };
     let in_calls = |call: &'static str, find: &dyn Fn(Call) -> Option<Occurrence>| {
         source.calls(call).filter_map(find).collect()
     };
@@ -471,25 +474,14 @@ fn find_site(source: &Source, option: &'static OptionSyntax, site: Site) -> Vec<
         Site::Mention(name) => {
             source.qualified(name).map(|name| at(name..name + 1, 0..0)).collect()
         }
-        Site::Pair { name, value } => entries_named(name)
-            .filter(|entry| unquote(source.slice(&entry.value)) == value)
-            .collect(),
-        Site::Enabled(name) => {
-            let is_true = |value: &str| {
-                ["true", "yes", "on", "1"].iter().any(|word| value.eq_ignore_ascii_case(word))
-            };
-            entries_named(name)
-                .filter(|entry| is_true(unquote(source.slice(&entry.value))))
-                .collect()
+        Site::Pair { name, value } => entries_with(name, &|text| text == value),
+        Site::PairExcept { name, except } => entries_with(name, &|text| text != except),
+        Site::Enabled(name) => entries_with(name, &|text| {
+            ["true", "yes", "on", "1"].iter().any(|word| text.eq_ignore_ascii_case(word))
+        }),
+        Site::NotPositive(name) => {
+            entries_with(name, &|text| text.parse().is_ok_and(|number: i64| number <= 0))
         }
-        Site::NotPositive(name) => entries_named(name)
-            .filter(|entry| {
-                unquote(source.slice(&entry.value)).parse().is_ok_and(|number: i64| number <= 0)
-            })
-            .collect(),
-        Site::PairExcept { name, except } => entries_named(name)
-            .filter(|entry| unquote(source.slice(&entry.value)) != except)
-            .collect(),
         Site::Annotation { name, around, without } => {
             let annotations = source.occurrences(name).iter().take(MAX_CALLS / 10);
             let surrounds = |name: &&usize| {

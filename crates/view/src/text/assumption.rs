@@ -14,6 +14,7 @@ pub fn describe_assumption(assumption: Assumption) -> String {
     ["This assumes that ", &wording(assumption)].concat()
 }
 
+#[expect(clippy::too_many_lines, reason = "one short arm for each assumption")]
 fn wording(assumption: Assumption) -> String {
     let timed =
         |before: &str, duration, after: &str| [before, &format_duration(duration), after].concat();
