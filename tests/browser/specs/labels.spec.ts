@@ -88,3 +88,10 @@ test("a library from the menu stays until the service rules it out, and a notice
   await expect(library).toHaveValue("");
   await expect(page.locator("#simulator .notice")).toContainText("Redisson is not for etcd");
 });
+
+test("on a slide, a long heading leaves room for the buttons", { tag: "@layout" }, async ({ page }) => {
+  await page.setViewportSize({ width: 390, height: 664 });
+  await open(page, `present=on&heading=${"Lost+invoice+".repeat(6)}`);
+  const [heading, buttons] = await Promise.all([".run-heading", ".slides"].map((it) => page.locator(it).boundingBox()));
+  expect(heading!.x + heading!.width).toBeLessThanOrEqual(buttons!.x);
+});

@@ -41,15 +41,20 @@ impl Homework {
     pub fn parse(text: &str) -> Result<Homework, String> {
         // Its semicolon must not count as a delimiter.
         let text = &text.replace("&amp;", "&");
+        let header = Header::find(text);
+        if count_rows(text, header.as_ref()) > MAX_ROWS {
+            return Err(format!("There are more than {MAX_ROWS} rows. Split the file."));
+        }
+
         let mut homework = Homework::default();
-        if let Some(header) = Header::find(text) {
+        if let Some(header) = header {
             homework.add_table(text, &header)?;
             return Ok(homework);
         }
 
         for (line, text) in (1..).zip(text.lines()) {
             if homework.rows.is_empty() && is_title(text) {
-                homework.ignore(line, text, "it looks like a header")?;
+                homework.ignore(line, text, "it looks like a header");
             } else {
                 homework.add(line, None, text)?;
             }
@@ -79,7 +84,7 @@ impl Homework {
             // A link with a comma may be unquoted, and so span several cells.
             let whole = Vec::from_iter(&record).join(&delimiter);
             if start.record() < header.index {
-                self.ignore(line, &whole, "it is above the header")?;
+                self.ignore(line, &whole, "it is above the header");
             } else if start.record() == header.index {
                 if !header.has_names() {
                     self.notices.push(format!(
@@ -88,7 +93,7 @@ impl Homework {
                     ));
                 }
             } else if record == header.titles {
-                self.ignore(line, &whole, "it repeats the header")?;
+                self.ignore(line, &whole, "it repeats the header");
             } else {
                 self.add(line, header.name_in(&record), &whole)?;
             }
@@ -102,7 +107,8 @@ impl Homework {
         let mut name = clean_name(name.as_deref().unwrap_or(text));
         let is_name = name.contains(char::is_alphanumeric) && !name.starts_with("```");
         if queries.is_empty() && !is_name {
-            return self.ignore(line, text, "it has neither a name nor a link");
+            self.ignore(line, text, "it has neither a name nor a link");
+            return Ok(());
         }
 
         if let Some((end, _)) = name.char_indices().nth(MAX_NAME_LEN) {
@@ -119,22 +125,22 @@ impl Homework {
             return Err(format!("Line {line} has more than {MAX_LINKS} links."));
         }
         self.rows.push(Row { line, name, queries });
-        self.check_size()
+        Ok(())
     }
 
-    fn ignore(&mut self, line: usize, text: &str, reason: &str) -> Result<(), String> {
+    fn ignore(&mut self, line: usize, text: &str, reason: &str) {
         if text.contains(char::is_alphanumeric) {
             self.notices.push(format!("line {line} is ignored, because {reason}."));
         }
-        self.check_size()
     }
+}
 
-    fn check_size(&self) -> Result<(), String> {
-        if self.rows.len() + self.notices.len() > MAX_ROWS {
-            return Err(format!("There are more than {MAX_ROWS} rows. Split the file."));
-        }
-        Ok(())
-    }
+/// Counts the rows of `text` that are neither empty nor its `header`.
+fn count_rows(text: &str, header: Option<&Header>) -> usize {
+    let has_content = |row: &str| row.contains(char::is_alphanumeric);
+    let Some(header) = header else { return text.lines().filter(|line| has_content(line)).count() };
+    let records = reader(text, header.delimiter).into_records().flatten();
+    records.filter(|record| has_content(record.as_slice())).skip(1).count()
 }
 
 /// Returns the name at the start of `text`, with single spaces, and without the signs around it.

@@ -226,6 +226,7 @@ fn file_beyond_a_limit_is_refused_with_its_cause() {
         (format!("{} @1", "a".repeat(65_536)), "longer than 200 characters"),
         (format!("Ann {}", "@1 ".repeat(101)), "more than 100 links"),
         ("Ann\n".repeat(50_001), "more than 50000 rows"),
+        (format!("Name,Links\n{}", "Ann,\n".repeat(50_001)), "more than 50000 rows"),
         (" ".repeat((32 << 20) + 1), "longer than 32 MB"),
         ("Name,Links\nAnn,\"@1\nBob,@8\n".into(), "Line 2 opens a quote"),
         ("Name,Links\nAnn,\"@1\nBob,@8\nCy,\"@1".into(), "Line 2 opens a quote"),
