@@ -81,6 +81,7 @@ mod document;
 mod edit;
 mod evaluate;
 mod flow;
+mod go_context;
 mod lock;
 mod other_locks;
 mod scan;

@@ -6,7 +6,7 @@ use locksim_params::library::syntax::{
     ConfigSyntax, Dialect, LockScope, LockSyntax, OptionSyntax, Site,
 };
 
-use super::flow::derives_from;
+use super::go_context::derives_from;
 use super::source::{Call, Kind, Source, Tokens, unquote};
 
 /// The number of calls of one name that are examined.
