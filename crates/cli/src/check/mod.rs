@@ -74,7 +74,8 @@ pub fn check(args: &CheckArgs) -> ExitCode {
         args.arguments.iter().partition(|argument| is_path(argument));
     let paths: Vec<&Path> = paths.into_iter().map(Path::new).collect();
 
-    let threads = parallel::init().map_err(Message::Error);
+    // Only a scan of files needs threads.
+    let threads = if paths.is_empty() { Ok(()) } else { parallel::init().map_err(Message::Error) };
     let status = match threads.and_then(|()| scan_options(args, &pairs)) {
         Ok(options) if paths.is_empty() => print(args, &ScanResult::of_pairs(&options)),
         Ok(options) => {

@@ -40,7 +40,8 @@ impl Header {
             let records = reader(text, delimiter).into_records().take(MAX_TITLE_ROWS).flatten();
             for (index, titles) in (0..).zip(records) {
                 let has_link = titles.iter().any(has_solution);
-                if is_header(&titles) {
+                let is_match = if has_link { is_header_with_example } else { is_header };
+                if titles.len() > 1 && is_match(&titles) {
                     candidates.push(Header::new(delimiter, index, titles));
                 }
                 if has_link {
@@ -107,19 +108,19 @@ pub fn reader(text: &str, delimiter: u8) -> Reader<&[u8]> {
     builder.delimiter(delimiter).has_headers(false).flexible(true).from_reader(text.as_bytes())
 }
 
-/// Returns whether `row` is a header. A single title after a name, such as "email", is a student's answer.
+/// Returns whether a `row` without links is a header. A single title after a name, such as "email", is a
+/// student's answer.
 fn is_header(row: &StringRecord) -> bool {
-    // A title may have a link as an example, but not in place of its words.
-    let is_answer = |cell: &str| has_solution(cell) && links::before_links(cell).trim().is_empty();
-    if row.len() < 2 || row.iter().any(is_answer) {
-        return false;
-    }
-    if row.iter().any(has_solution) {
-        return row.iter().any(is_name_title);
-    }
     row.iter().any(|cell| starts_as_name_title(cell) || is_student_title(cell))
         || is_title(&row[0])
         || row.iter().filter(|cell| is_title(cell)).count() > 1
+}
+
+/// Returns whether a `row` with a link is a header. A title may have one as an example, but not in place
+/// of its words.
+fn is_header_with_example(row: &StringRecord) -> bool {
+    let is_answer = |cell: &str| links::before_links(cell).trim().is_empty() && has_solution(cell);
+    row.iter().any(is_name_title) && !row.iter().any(is_answer)
 }
 
 fn has_solution(cell: &str) -> bool {

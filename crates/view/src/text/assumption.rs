@@ -75,7 +75,7 @@ fn wording(assumption: Assumption) -> String {
             "a job makes one attempt (max-wait=0). By default, it waits for the lock, and then runs again."
         }
         Assumption::OwnRecheck => {
-            "your code calls Proclaim after Campaign, which alone can elect a client whose key has expired (recheck=off)."
+            "your code calls Proclaim after Campaign. Otherwise (recheck=off), an expired candidate can be elected."
         }
         Assumption::OneCopyPerServer => {
             "a server runs one copy of the task at a time. Laravel starts another, because the lock has expired."

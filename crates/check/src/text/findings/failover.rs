@@ -47,18 +47,20 @@ impl Context<'_> {
         } else {
             "work stops"
         };
-        let failover = self.evaluation.measurement(Requirement::FailoverTime);
-        let time = self.limit(Requirement::FailoverTime);
-        let (Some(failover), LimitValue::Finite(time)) = (failover, time) else {
-            return wording(
+        let at_least_lease = || {
+            wording(
                 format!(
                     "{}, {effect} for {} or more",
                     after_crash(self.params),
                     format_exact_nowrap(self.lock.granted_lease())
                 ),
                 format!("You require {}.", self.required(Requirement::FailoverTime)),
-            );
+            )
         };
+        let Some(failover) = self.evaluation.measurement(Requirement::FailoverTime) else {
+            return at_least_lease();
+        };
+        let LimitValue::Finite(time) = failover.limit.duration else { return at_least_lease() };
 
         let limit = if self.finding.id == FindingId::FailoverTooSlow {
             format!("You require {}.", self.required(Requirement::FailoverTime))
