@@ -245,8 +245,8 @@ impl RepetitionIndex {
                     let is_stale = write.base_version < tracker.version();
                     let result = (
                         discriminant(&event.kind),
-                        tracker.is_late(me),
-                        tracker.holds(me),
+                        tracker.is_late(write.sender()),
+                        tracker.holder() == Some(write.sender()),
                         is_stale,
                     );
                     let is_same = previous.replace(result) == Some(result);

@@ -13,7 +13,7 @@ use std::ops::Index;
 use crate::activity::{Activity, Blocker};
 use crate::fact::{AbandonReason, Lease, MessageFate, MessageHeader, MessageTopic};
 use crate::fault::{Fault, OutageMode};
-use crate::node::{Attempt, ClientId, ServerId};
+use crate::node::{Attempt, ClientId, ProcessId, ServerId};
 use crate::time::{Duration, Interval, Time};
 
 /// Why the events of a run happened. Each list is in chronological order.
@@ -77,15 +77,15 @@ impl Causes {
         self.activities_in(client, Interval { from: Time::ZERO, to: at }).next_back()
     }
 
-    /// Returns when the lease of `client` on `server` is due to expire, as things stand at `at`.
-    pub fn deadline_at(&self, client: ClientId, server: ServerId, at: Time) -> Option<Time> {
+    /// Returns when the lease of `owner` on `server` is due to expire, as things stand at `at`.
+    pub fn deadline_at(&self, owner: ProcessId, server: ServerId, at: Time) -> Option<Time> {
         let known = self.deadlines.partition_point(|deadline| deadline.set_at <= at);
         (self.deadlines[..known].iter())
-            .rfind(|deadline| (deadline.client, deadline.server) == (client, server))
+            .rfind(|deadline| (deadline.owner, deadline.server) == (owner, server))
             .map(|deadline| deadline.until)
     }
 
-    /// Returns the last lease period of `client` that has begun by `at`.
+    /// Returns the last lease period of any process of `client` that has begun by `at`.
     pub fn period_at(&self, client: ClientId, at: Time) -> Option<&LeasePeriod> {
         self.leases.iter().rfind(|period| period.lease.client == client && period.lease.from <= at)
     }
@@ -199,7 +199,7 @@ pub struct LeasePeriod {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct LeaseDeadline {
     /// The owner of the lease.
-    pub client: ClientId,
+    pub owner: ProcessId,
     /// The server that stores it.
     pub server: ServerId,
     /// When the deadline is set.

@@ -308,7 +308,7 @@ mod tests {
         assert!(invalid.is_empty(), "{invalid:?}");
         assert_eq!(print(&list), text);
         let text = "back:A:work~1:2.5,split:A:1:10,split:B:acquired,outage:service:2h:10m,hang:A:1,\
-                    hang:B:work:3,stop:A:6,revoke:A:3";
+                    hang:B:work:3,stop:A:6,revoke:A:3,crash:A:1:4,stop:B:work~1:0";
         let (list, invalid) = parse(text);
         assert!(invalid.is_empty(), "{invalid:?}");
         assert_eq!(print(&list), text);
@@ -344,10 +344,10 @@ mod tests {
 
     #[test]
     fn invalid_entries_are_reported_by_position_and_valid_entries_kept() {
-        let (list, invalid) = parse("pause:A:1:2,pause:F:1:2,nonsense,,crash:A:1:1,failover:A:1");
+        let (list, invalid) = parse("pause:A:1:2,pause:F:1:2,nonsense,,revoke:A:1:1,failover:A:1");
         assert_eq!(print(&list), "pause:A:1:2");
         let expected =
-            [(2, "pause:F:1:2"), (3, "nonsense"), (5, "crash:A:1:1"), (6, "failover:A:1")];
+            [(2, "pause:F:1:2"), (3, "nonsense"), (5, "revoke:A:1:1"), (6, "failover:A:1")];
         assert_eq!(invalid, expected.map(|(position, entry)| Rejection::Invalid(position, entry)));
     }
 

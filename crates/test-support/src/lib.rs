@@ -6,6 +6,7 @@
 
 pub mod menus;
 mod random;
+mod restarts;
 pub mod sweep;
 
 use std::sync::LazyLock;
@@ -22,6 +23,7 @@ pub use random::{
     Coverage, any_setups, check_with_hits, custom_setups, extreme_setups, logarithmic, long_setups,
     mixed_setups, sample, seeded, small_setups_with, update_setups, workload_setups,
 };
+pub use restarts::{restart_setups, with_restarts};
 
 /// The client that every scenario injects its fault into.
 pub const A: ClientId = ClientId::A;

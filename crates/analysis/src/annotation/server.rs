@@ -93,7 +93,7 @@ impl ServerAnnotation {
                 let holder = if displaced.is_some() {
                     None
                 } else {
-                    run.setup().client_ids().find(|&client| cursor.tracker.holds(client))
+                    cursor.tracker.holder().map(|holder| holder.client)
                 };
                 ServerAnnotation::ReplicaPromoted { lag, holder, displaced }
             }

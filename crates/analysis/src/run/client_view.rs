@@ -112,7 +112,8 @@ impl Run {
             | JobDue { .. }
             | JobSkipped { .. }
             | ShutDown { .. }
-            | Crashed) => kind,
+            | Crashed
+            | Restarted) => kind,
             // Events are hidden by default.
             _ => return None,
         })

@@ -103,7 +103,7 @@ impl Client {
         let token = self.held_lock.and_then(|lock| lock.token);
         let value = self.held_lock.and_then(|lock| lock.value);
         let attempt = context.attempts[self.id.index()];
-        context.send(Node::Client(self.id), Node::Storage, Message::Read { token, value, attempt });
+        context.send(self.id, Node::Storage, Message::Read { token, value, attempt });
     }
 
     fn decide_to_write(&mut self, context: &mut Context) {
@@ -134,6 +134,8 @@ impl Client {
         let value = self.held_lock.and_then(|lock| lock.value);
         let write = Write {
             client: self.id,
+            generation: context.process(self.id).generation,
+            workload: self.workload.kind(),
             token,
             value,
             base_version: self.read_version,
@@ -144,7 +146,7 @@ impl Client {
             Node::Client(self.id),
             EventKind::WriteSent { token, base_version: self.read_version },
         );
-        context.send(Node::Client(self.id), Node::Storage, Message::Write(write));
+        context.send(self.id, Node::Storage, Message::Write(write));
         if self.workload.releases_early() {
             self.reach(Anchor::Release, Action::Release, context);
         }
@@ -168,6 +170,9 @@ impl Client {
         }
         if let Some(accepted) = accepted {
             context.emit(Node::Client(self.id), EventKind::WriteReplyReceived { accepted });
+        }
+        if accepted == Some(true) {
+            self.task.on_write_confirmed();
         }
         if self.phase == Phase::Draining {
             return self.release(context);

@@ -10,7 +10,6 @@ use locksim_analysis::run::DelayedMessage;
 use locksim_analysis::sort::CompactSort as _;
 use locksim_analysis::{Run, annotate};
 use locksim_model::event::{LockEndReason, Write};
-use locksim_model::fact::Lease;
 use locksim_model::{ClientId, Duration, Route, Setup, Time};
 
 use super::{Importance, InFlightMessage, Keyframe, KeyframeKind};
@@ -74,9 +73,9 @@ fn extend_expiries(keyframes: &mut [Keyframe], run: &Run) {
         if keyframe.kind == KeyframeKind::LeaseExpiry
             && let Some(tenure) = run.tenure_at(keyframe.at)
             && tenure.lease_expired_at <= keyframe.at + EPSILON
-            && let Some(Lease { client, server, .. }) =
-                tenure.end.and_then(|end| Some(end.period?.lease))
-            && let Some(deadline) = run.trace.causes.deadline_at(client, server, keyframe.at)
+            && let Some(lease) = tenure.end.and_then(|end| Some(end.period?.lease))
+            && let Some(deadline) =
+                run.trace.causes.deadline_at(lease.owner(), lease.server, keyframe.at)
             && deadline <= next
         {
             keyframe.to = keyframe.to.max(deadline);
