@@ -57,7 +57,9 @@ impl Run {
     ) -> impl Iterator<Item = (Interval, DisconnectionCause)> {
         self.trace.events.iter().filter_map(move |event| match event.kind {
             EventKind::StillDisconnected { cause, until } if event.client() == Some(client) => {
-                Some((Interval { from: event.at, to: until }, cause))
+                // A new process has new connections.
+                let restart = self.restart_after(self.attempt_at(client, event.at));
+                Some((Interval { from: event.at, to: until.min(restart.unwrap_or(until)) }, cause))
             }
             _ => None,
         })

@@ -206,6 +206,22 @@ impl Run {
         later.unwrap_or(self.first_attempt(id))
     }
 
+    /// Returns when the process that makes `attempt` is replaced by a new one, if it ever is.
+    pub fn restart_after(&self, attempt: &ClientAttempt) -> Option<Time> {
+        let mut later = self.later_attempts.iter();
+        later.find(|later| attempt.process().precedes(later.process()))?.restarted_at
+    }
+
+    /// Returns whether `event`, which must concern `client`, is about a process that a restart has
+    /// already replaced.
+    pub fn concerns_replaced_process(&self, event: &Event, client: ClientId) -> bool {
+        let is_later = |attempt: &ClientAttempt| {
+            attempt.restarted_at.is_some_and(|at| at <= event.at)
+                && event.process_of(client).precedes(attempt.process())
+        };
+        self.later_attempts.iter().any(is_later)
+    }
+
     /// Returns whether the events at two indices of the trace have the same actor and kind.
     pub fn are_alike(&self, one: usize, other: usize) -> bool {
         let identity = |index: usize| {

@@ -13,6 +13,8 @@ use crate::sort::CompactSort as _;
 pub struct ServiceState {
     /// The lock, according to the service.
     pub lock: LockState,
+    /// Whether the holder is a process that a restart has replaced.
+    pub is_holder_replaced: bool,
     /// Whether the whole service has an outage.
     pub has_outage: bool,
     /// How far the latest failover has come, if there has been one.
@@ -114,6 +116,9 @@ impl ServiceState {
         let is_suspended = profile.suspends_leases()
             && (state.has_outage || state.failover == Some(FailoverPhase::Electing));
         if let LockState::Held { holder, lease, .. } = &mut state.lock {
+            state.is_holder_replaced = past.iter().any(|event| {
+                event.client().is_some_and(|client| holder.precedes(event.process_of(client)))
+            });
             *lease = match deadline(run, *holder, &state.servers, at) {
                 None => LeaseState::Unlimited,
                 Some(_) if is_suspended => LeaseState::Suspended,
@@ -122,6 +127,11 @@ impl ServiceState {
             };
         }
         state
+    }
+
+    /// Returns the client that holds the lock, unless a previous process of it has left that behind.
+    pub fn live_holder(&self) -> Option<ClientId> {
+        if self.is_holder_replaced { None } else { self.lock.holder() }
     }
 
     fn apply(&mut self, event: &Event, now: Time) {

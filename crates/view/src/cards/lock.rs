@@ -134,6 +134,7 @@ fn meter(service: &ServiceState, setup: &Setup) -> Meter {
             let holder = holder.client;
             let token = setup.check.checked_token(token);
             let label = match token.map(|token| format!("token {token}")).or(keys(holder)) {
+                _ if service.is_holder_replaced => format!("{holder}’s old process holds it"),
                 Some(detail) => format!("{holder} holds the lock, {detail}"),
                 None => format!("{holder} holds the lock"),
             };

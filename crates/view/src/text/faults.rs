@@ -217,7 +217,7 @@ pub fn fault_option_label(fault: &Fault) -> String {
     if is_default {
         label
     } else if fault.restarts_client() {
-        label + " and restarts"
+        label + " temporarily"
     } else {
         label + " permanently"
     }
