@@ -54,7 +54,7 @@ impl Serialize for ClientId {
 }
 
 /// The number of times that a client has restarted, which tells its processes apart.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default, Serialize)]
 pub struct Generation(u8);
 
 impl Generation {
