@@ -6,15 +6,18 @@
 
 use std::cell::RefCell;
 
+use locksim_model::activity::Activity;
+use locksim_model::causes::ObservedFault;
 use locksim_model::engine::StepBudget;
 use locksim_model::trace::SpanKind;
 use locksim_model::{
-    ClientId, Duration, EventKind, Fault, Outcome, OutcomeClass, Property, Setup, Time, Trace,
+    ClientId, Duration, EventKind, Fault, Outcome, OutcomeClass, Property, Setup, Start, Time,
+    Trace,
 };
 use locksim_params::faults::print_fault;
 use locksim_params::{Key, Resolved, schema};
 
-use super::run::work_overlaps;
+use super::run::{Run, work_overlaps};
 use crate::sort::CompactSort as _;
 
 /// The approximate limit on how many events are simulated while searching for the smallest set of
@@ -221,6 +224,39 @@ pub fn rerun_without(run: &Resolved, trace: &Trace, causes: &[Cause]) -> Setup {
     let is_shortened = run.setup().workload.kind().repeats() && causes.iter().any(Cause::is_fault);
     let until = if is_shortened { trace.last_fault_at.unwrap_or(Time::ZERO) } else { Time::ZERO };
     Setup { min_duration: until.since(Time::ZERO), ..*without_causes(run, causes).setup() }
+}
+
+/// Returns whether one of `faults` would hit the work of another holder, or of none, in the run without `cause`.
+/// Faults that start at a fixed time do not move with the events around them, so such a rerun says
+/// nothing about `cause` itself.
+pub fn shifts_faults(
+    run: &Run,
+    cause: Cause,
+    faults: &[ObservedFault],
+    budget: &StepBudget,
+) -> bool {
+    let hit_holder = |trace: &Trace, fault: Fault| {
+        let observed = trace.causes.faults.iter().find(|observed| observed.fault == fault)?;
+        let mut earlier = trace.events[..observed.event].iter().rev();
+        let holder = earlier.find_map(|event| match event.kind {
+            EventKind::Granted { client, .. } => Some(Some(client)),
+            EventKind::LockEnded { .. } => Some(None),
+            _ => None,
+        });
+        let is_done = |client: &ClientId| {
+            let last = trace.causes.activity_before(*client, observed.span.from);
+            last.is_some_and(|own| matches!(own.activity, Activity::Idle | Activity::Releasing))
+        };
+        Some(holder.flatten().filter(|client| !is_done(client)))
+    };
+    let mut timed = faults.iter().filter(|observed| matches!(observed.fault.start, Start::At(_)));
+    if timed.clone().next().is_none() {
+        return false;
+    }
+    let rerun = Trace::with_budget(&rerun_without(&run.resolved, &run.trace, &[cause]), budget);
+    timed.any(|observed| {
+        hit_holder(&rerun, observed.fault) != hit_holder(&run.trace, observed.fault)
+    })
 }
 
 /// Returns every fault and setting that could be a cause: first client bugs, then faults, then

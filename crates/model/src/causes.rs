@@ -49,6 +49,24 @@ pub struct Causes {
 }
 
 impl Causes {
+    /// Iterates over the faults that took effect, with one for all that share an effect.
+    pub fn effects(&self) -> impl Iterator<Item = &ObservedFault> + Clone {
+        let faults = self.faults.iter().enumerate();
+        faults.filter(|(index, observed)| observed.id.0 == *index).map(|(_, observed)| observed)
+    }
+
+    /// Iterates over the [effects](Self::effects) that follow the first. One that exists from time
+    /// zero on is a premise of the run, and counts as neither.
+    pub fn later_faults(&self) -> impl Iterator<Item = &ObservedFault> {
+        self.effects().filter(|observed| observed.span.from > Time::ZERO).skip(1)
+    }
+
+    /// Returns the total delay of the faults that share the effect `id`, which is on one message.
+    pub fn total_delay(&self, id: FaultId) -> Duration {
+        let delays = self.faults.iter().filter(|observed| observed.id == id);
+        delays.fold(Duration::ZERO, |sum, observed| sum + observed.fault.duration())
+    }
+
     /// Returns the write that is sent in `event`, or that storage accepts or rejects in it.
     pub fn write_at(&self, event: usize) -> Option<&SentWrite> {
         let sent = &self.writes[..self.writes.partition_point(|write| write.event <= event)];
@@ -238,6 +256,18 @@ pub enum EndingFault {
     Keepalive(FaultId),
     /// It keeps the holder's host unreachable until the host's health check fails.
     NodeCheck(FaultId),
+}
+
+impl EndingFault {
+    /// Returns the fault.
+    pub fn id(self) -> FaultId {
+        let (EndingFault::Removal(id)
+        | EndingFault::OutdatedReplica(id)
+        | EndingFault::Clock(id)
+        | EndingFault::Keepalive(id)
+        | EndingFault::NodeCheck(id)) = self;
+        id
+    }
 }
 
 /// The way of a write from its client to storage.

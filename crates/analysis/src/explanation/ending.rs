@@ -1,5 +1,6 @@
 //! The last step of a causal chain: how a client's work ends, and what storage does with it.
 
+use locksim_model::activity::Activity;
 use locksim_model::causes::{FailedMessages, SentWrite};
 use locksim_model::engine::StepBudget;
 use locksim_model::event::{AbortReason, LockEndReason, MessageTopic, RejectReason};
@@ -9,7 +10,9 @@ use locksim_model::{AbortPolicy, Event, EventKind, FaultKind, Outcome, StorageCh
 
 use super::downtime::MIN_REPORTED_DELAY;
 use super::holder::Holder;
-use super::step::{Ending, NearMissReason, Step, StepKind, TokenPair, WorkStopReason, WriterState};
+use super::step::{
+    Ending, FaultRole, NearMissReason, Step, StepKind, TokenPair, WorkStopReason, WriterState,
+};
 use crate::run::{AcceptedWrite, ClientAttempt, RejectedWrite, Run};
 
 /// Returns the accepted writes that `accepted` replaces without having read them, oldest first.
@@ -138,7 +141,15 @@ fn near_miss(run: &Run, accepted: &AcceptedWrite) -> NearMissReason {
     } else if let Some(other) = run.attempts().find(has_skipped) {
         NearMissReason::AlreadySkipped(other.id)
     } else if is_down {
-        NearMissReason::ServerDown
+        let is_waiting = |client| {
+            let activity = run.trace.causes.activity_before(client, at);
+            activity.is_some_and(|own| matches!(own.activity, Activity::Waiting(_)))
+        };
+        if run.setup().client_ids().any(is_waiting) {
+            NearMissReason::ServerDown
+        } else {
+            NearMissReason::NoContender
+        }
     } else if let Some(read) = next_reader {
         NearMissReason::BeforeRead(read.client)
     } else {
@@ -299,6 +310,16 @@ pub(super) fn abort(run: &Run, attempt: &ClientAttempt) -> Option<Step> {
         event,
         kind: StepKind::Ending(attempt.id, Ending::Abort { reason, has_lock, drops_update }),
     })
+}
+
+/// Returns the step in which a holder stops for good after it has lost the lock.
+pub(super) fn late_exit(holder: &Holder) -> Option<Step> {
+    let exit = holder.halting_fault().filter(|exit| holder.tenure.span.to < exit.span.from)?;
+    let attempt = holder.attempt;
+    let has_stale_copy = attempt.read_at > attempt.write_sent_at;
+    let drops_copy = has_stale_copy && exit.fault.kind != FaultKind::Hang;
+    let role = if drops_copy { Some(FaultRole::DropsStaleCopy) } else { None };
+    Some(Step { event: exit.event, kind: StepKind::Complication(*exit, role) })
 }
 
 /// Returns the step in which a former holder works beside the next one, from the time `from` on.

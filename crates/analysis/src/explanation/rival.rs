@@ -200,6 +200,11 @@ impl Succession<'_> {
     /// Returns what kept the next client from the lock, apart from its predecessor's work.
     fn delay(&self) -> Option<TakeoverDelay> {
         let Succession { run, holder, next, .. } = *self;
+        // The wait for a holder in between belongs to the episode of that holder.
+        if next.tenure? > holder.index + 1 && run.trace.causes.later_faults().next().is_some() {
+            return None;
+        }
+
         let whole = Interval { from: self.waiting_since()?, to: next.acquired_at? };
         let afterward = Interval { from: holder.tenure.span.to.max(whole.from), ..whole };
         let is_blocked_by =

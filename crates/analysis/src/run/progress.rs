@@ -66,6 +66,7 @@ pub fn scheduled_jobs(
     {
         feature_overlapping_jobs(&mut jobs, trace, overlap);
     }
+    feature_later_faults(&mut jobs, trace);
     if let Some(last) = jobs.last_mut() {
         last.is_featured = true;
     }
@@ -96,6 +97,19 @@ fn limit_featured_jobs(jobs: &mut [ScheduledJob]) {
         .skip(FEATURED_INITIAL_PERIODS);
     for job in middle {
         job.is_featured = false;
+    }
+}
+
+/// Features every period in which a fault begins, if there are several. Each may have an episode.
+fn feature_later_faults(jobs: &mut [ScheduledJob], trace: &Trace) {
+    if trace.causes.later_faults().next().is_none() {
+        return;
+    }
+    for fault in trace.causes.effects() {
+        let begun = jobs.partition_point(|job| job.due <= fault.span.from);
+        if let Some(job) = jobs[..begun].last_mut() {
+            job.is_featured = true;
+        }
     }
 }
 
@@ -203,6 +217,43 @@ impl Run {
     /// Returns the longest interval in which no client works.
     pub fn longest_idle_interval(&self) -> Option<Interval> {
         self.idle_intervals.iter().copied().max_by_key(Interval::duration)
+    }
+
+    /// Returns the intervals between two times in which a leader works. Unlike an idle interval, one of
+    /// them goes on while no candidate is running, or if a leader steps down as soon as it resumes.
+    pub(crate) fn gaps_in_work(&self) -> Vec<Interval> {
+        let mut tracker = OutcomeTracker::default();
+        let mut gaps = Vec::new();
+        let mut stopped_at = None;
+        let mut has_begun = false;
+        for instant in self.trace.events.chunk_by(|one, other| one.at == other.at) {
+            instant.iter().for_each(|event| tracker.observe(*event));
+            let at = instant[0].at;
+            let is_working = tracker.working_clients().next().is_some();
+            let is_election = |event: &Event| matches!(event.kind, EventKind::Acquired { .. });
+            if is_working || instant.iter().any(is_election) {
+                has_begun = true;
+                gaps.extend(stopped_at.take().map(|from| Interval { from, to: at }));
+            }
+            if has_begun && !is_working {
+                stopped_at.get_or_insert(at);
+            }
+        }
+        gaps
+    }
+
+    /// Returns whether every leader has stopped for good when the run ends.
+    pub(crate) fn ends_without_leader(&self) -> bool {
+        let leads = |attempt: &ClientAttempt| {
+            attempt.acquired_at.is_some() && attempt.hold_ended_at == NEVER
+        };
+        self.workload().is_leader() && !self.attempts().any(leads)
+    }
+
+    /// Returns whether some client acquires the lock for the job of `period`.
+    pub(crate) fn is_job_started(&self, period: Period) -> bool {
+        self.attempts()
+            .any(|attempt| attempt.period == Some(period) && attempt.acquired_at.is_some())
     }
 
     /// Returns the longest sequence of scheduled jobs that were missed in a row.

@@ -68,10 +68,9 @@ pub(super) fn fault_noun(kind: FaultKind) -> &'static str {
         | FaultKind::RefusingOutage
         | FaultKind::DroppingOutage
         | FaultKind::StateLossOutage => "outage",
-        FaultKind::Crash
-        | FaultKind::ClockJump
+        FaultKind::Crash | FaultKind::Shutdown => "restart",
+        FaultKind::ClockJump
         | FaultKind::ClockRollback
-        | FaultKind::Shutdown
         | FaultKind::Revoke
         | FaultKind::ReleaseFailure => "fault",
     }

@@ -20,7 +20,7 @@ const LONG_WORK: Duration = Duration::from_secs(1);
 
 /// One tenure, with the faults that can have affected it.
 pub(super) struct Holder<'a> {
-    run: &'a Run,
+    pub run: &'a Run,
     pub client: ClientId,
     /// The index of `tenure` in [`Run::tenures`].
     pub index: usize,
@@ -51,7 +51,12 @@ impl<'a> Holder<'a> {
         let attempt = run
             .attempts()
             .find(|attempt| attempt.tenure == Some(index))
-            .unwrap_or_else(|| run.attempt_at(client, tenure.span.from));
+            .or_else(|| {
+                // The client may have restarted since the request that the service grants.
+                let own = run.attempts().filter(|attempt| tenure.belongs_to(attempt.process()));
+                own.filter(|attempt| attempt.started_at <= tenure.span.from).last()
+            })
+            .unwrap_or(run.first_attempt(client));
 
         let mut faults = run.trace.causes.faults.clone();
         faults.retain(|fault| affects(fault, client, run));
@@ -146,14 +151,22 @@ impl<'a> Holder<'a> {
             })
     }
 
-    /// Returns the step for the crash, shutdown or permanent hang that ends the holder's attempt.
-    pub fn halt(&self) -> Option<Step> {
-        self.caused_by(self.run.trace.causes.faults.iter().find(|observed| {
-            [FaultKind::Crash, FaultKind::Shutdown, FaultKind::Hang].contains(&observed.fault.kind)
-                && observed.span.to == NEVER
-                && std::ptr::eq(self.run.attempt_of(observed.event), self.attempt)
+    /// Returns the crash, shutdown or permanent hang that ends the holder's attempt.
+    pub fn halting_fault(&self) -> Option<&'a ObservedFault> {
+        self.run.trace.causes.faults.iter().find(|observed| {
+            let is_final = match observed.fault.kind {
+                FaultKind::Crash | FaultKind::Shutdown => true,
+                kind => kind == FaultKind::Hang && observed.span.to == NEVER,
+            };
+            is_final
+                && self.attempt.includes(&self.run.trace.events[observed.event])
                 && observed.span.from <= self.attempt.hold_ended_at
-        }))
+        })
+    }
+
+    /// Returns the step for the [halting fault](Self::halting_fault).
+    pub fn halt(&self) -> Option<Step> {
+        self.caused_by(self.halting_fault())
     }
 
     /// Returns the step for a release that gets through after a fault of the given kind.
@@ -222,9 +235,10 @@ impl<'a> Holder<'a> {
 
     /// Returns the crash or shutdown of the holder, if that happens before its tenure ends.
     fn exit(&self) -> Option<&ObservedFault> {
-        self.faults
-            .iter()
-            .find(|observed| [FaultKind::Crash, FaultKind::Shutdown].contains(&observed.fault.kind))
+        self.faults.iter().find(|observed| {
+            [FaultKind::Crash, FaultKind::Shutdown].contains(&observed.fault.kind)
+                && self.attempt.includes(&self.run.trace.events[observed.event])
+        })
     }
 
     /// Returns the fault that makes the holder's release fail in its own process.
@@ -264,7 +278,9 @@ impl<'a> Holder<'a> {
             EventKind::WriteSent { .. } => Some(Progress::Wrote),
             _ => None,
         });
-        let progress = progress.unwrap_or(Progress::Requested);
+        let has_exited = self.exit().is_some_and(|exit| exit.event < fault.event);
+        let progress =
+            if has_exited { Progress::Exited } else { progress.unwrap_or(Progress::Requested) };
 
         let long_work =
             if stops_renewals && fault.is_outage() { self.long_work_duration() } else { None };

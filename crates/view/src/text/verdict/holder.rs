@@ -2,7 +2,7 @@
 //! returns text that still needs its initial capital and its final period.
 
 use locksim_analysis::explanation::{
-    Leeway, LockEnd, LockHazard, Progress, Protection, ReleaseRetries,
+    ExpiryCause, Leeway, LockEnd, LockHazard, Progress, Protection, ReleaseRetries,
 };
 use locksim_analysis::run::NEVER;
 use locksim_model::causes::ObservedFault;
@@ -23,8 +23,11 @@ use crate::text::services::{ReleaseText, clock_clause, release_text};
 impl VerdictWriter<'_> {
     /// Describes a fault as it turned out, which is more specific than how it was configured.
     pub(super) fn observed_fault(&self, observed: &ObservedFault) -> String {
-        let ObservedFault { mut fault, span, topic, .. } = *observed;
-        let amount = format_duration(fault.extent.amount().unwrap_or_default());
+        let ObservedFault { id, mut fault, span, topic, .. } = *observed;
+        let amount = format_duration(match fault.kind {
+            FaultKind::Delay => self.run.trace.causes.total_delay(id),
+            _ => fault.extent.amount().unwrap_or_default(),
+        });
         if let (Target::Message(client, route), Some(topic)) = (fault.target, topic) {
             let message = message_name(client, route, topic, self.setup);
             return match fault.extent {
@@ -100,7 +103,7 @@ impl VerdictWriter<'_> {
             _ if workload.is_leader() => format!("Leader {holder}"),
             Progress::Acquired => format!("{holder} acquires the lock, then"),
             Progress::Working | Progress::Checked => format!("{holder} {start}, then"),
-            Progress::Started => holder.to_string(),
+            Progress::Started | Progress::Exited => holder.to_string(),
             Progress::Wrote => format!("{holder} {write}, then"),
         }
     }
@@ -171,6 +174,9 @@ impl VerdictWriter<'_> {
             || matches!(progress, Progress::Acquired | Progress::Working | Progress::Started);
 
         match observed.fault.kind {
+            _ if progress == Progress::Exited => {
+                format!("{fault}, while the lock that {holder} has left behind is still held")
+            }
             FaultKind::Pause if progress == Progress::Checked => {
                 let check = if has_lease {
                     "finds its lease valid"
@@ -184,7 +190,7 @@ impl VerdictWriter<'_> {
             FaultKind::Pause => {
                 format!("{subject} pauses for {duration}{}", renewal(" and cannot renew its lease"))
             }
-            FaultKind::Crash if owes_email => {
+            FaultKind::Crash if owes_email && progress != Progress::Requested => {
                 format!("{subject} crashes before it has sent the email")
             }
             FaultKind::Shutdown if owes_email => {
@@ -196,7 +202,9 @@ impl VerdictWriter<'_> {
             FaultKind::Crash if progress == Progress::Working && !is_leader => {
                 format!("{subject} crashes without writing or releasing the lock")
             }
-            FaultKind::Crash if progress == Progress::Requested => format!("{subject} crashes"),
+            FaultKind::Crash if progress == Progress::Requested => {
+                format!("{subject} crashes. Its request still wins the lock")
+            }
             FaultKind::Crash => format!("{subject} crashes while it holds the lock"),
             FaultKind::Shutdown => format!("{subject} is shut down"),
             FaultKind::Partition if stops_renewals && has_work_left => {
@@ -206,7 +214,7 @@ impl VerdictWriter<'_> {
                 "{holder} {}sends its {}, which the network delays by {}",
                 renewal("stops renewing when it "),
                 self.write_noun(),
-                format_duration(observed.fault.duration())
+                format_duration(self.run.trace.causes.total_delay(observed.id))
             ),
             FaultKind::SplitBrain
                 if !is_own || (!stops_renewals && progress == Progress::Acquired) =>
@@ -242,6 +250,13 @@ impl VerdictWriter<'_> {
 
         match end {
             LockEnd::Expired { cause, timer } => self.expiry(holder, cause, timer),
+            LockEnd::ExpiredAgain(ExpiryCause::Dead | ExpiryCause::NotReleased) => {
+                format!("as before, the lock stays held until {holder}’s lease expires")
+            }
+            LockEnd::ExpiredAgain(ExpiryCause::ReleaseLost(_)) => {
+                format!("as before, {holder}’s release fails, and its lease has to expire")
+            }
+            LockEnd::ExpiredAgain(_) => format!("as before, {holder}’s lease expires"),
             LockEnd::ServerClock => format!("{clock}, so {holder}’s {lease} lease expires early"),
             LockEnd::RivalClock(rival) => {
                 format!("{clock}, so to {rival}, {holder}’s {lease} lease has already expired")
@@ -393,7 +408,7 @@ impl VerdictWriter<'_> {
         )
     }
 
-    fn protection(&self, holder: ClientId, protection: Protection) -> String {
+    pub(super) fn protection(&self, holder: ClientId, protection: Protection) -> String {
         let mechanisms = &self.service.mechanisms;
         let backend = self.service.backend;
         let connection = self.service.connection();
@@ -464,6 +479,13 @@ impl VerdictWriter<'_> {
             Protection::OtherClock => clock.into(),
             Protection::SmallClockError => {
                 format!("that is not enough to expire the {lease} lease")
+            }
+            Protection::OwnClock => "only a contender’s clock can end the lease".into(),
+            Protection::IdleContender(client) => {
+                format!("{client} does not ask for the lock while {holder} holds it")
+            }
+            Protection::SlowContender => {
+                "a contender whose clock is behind only waits longer".into()
             }
             Protection::ServiceClock => "the lease is not timed by that clock".into(),
             Protection::Consensus => mechanisms.replication.into(),

@@ -510,6 +510,7 @@ impl VerdictWriter<'_> {
                     "{write}, but {luck}nobody else has acquired it, because a server is still down"
                 )
             }
+            NearMissReason::NoContender => format!("{write}, but {luck}nobody else wants it"),
             NearMissReason::RestartDelay { releases_keys: true } => format!(
                 "{write}, but the server stays down for a whole lease, so nobody else can acquire it before {client} releases its other keys"
             ),

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use locksim_analysis::explanation::StepKind;
+use locksim_analysis::explanation::{Chain, Episodes, Explanation, Step, StepKind};
 use locksim_analysis::run::ClientAttempt;
 use locksim_analysis::{Run, explain};
 use locksim_model::event::{LockEndReason, MessageTopic};
@@ -159,13 +159,27 @@ fn runs() -> impl Iterator<Item = Run> {
     libraries.chain(RARE.map(resolve_query)).chain(random).map(|run| Run::of(&run))
 }
 
+/// Returns the text of one part of an explanation, which may share its numbered step with others.
+fn text_of(run: &Run, explanation: &Explanation, part: &Step) -> String {
+    let worst = Chain {
+        steps: vec![part.clone()],
+        complications: Vec::new(),
+        tenure: None,
+        is_fallback: false,
+    };
+    let episodes = Episodes { worst, others: Vec::new() };
+    verdict(run, &Explanation { episodes, ..explanation.clone() }).steps.remove(0).text
+}
+
 #[test]
 fn events_show_each_poll_retry_and_renewal_that_a_step_claims() {
     let (mut hits, mut failures) = ([0; CLAIMS.len()], String::new());
     for run in runs() {
         let explanation = explain(&run);
-        let (verdict, tenure) = (verdict(&run, &explanation), explanation.chain.tenure);
-        let holder = run.attempts().find(|attempt| tenure.is_some() && attempt.tenure == tenure);
+        let verdict = verdict(&run, &explanation);
+        let holder_of = |tenure: Option<usize>| {
+            run.attempts().find(|attempt| tenure.is_some() && attempt.tenure == tenure)
+        };
         // A note on downtime is about the client that ends it.
         let waiter = run
             .longest_idle_interval()
@@ -173,24 +187,35 @@ fn events_show_each_poll_retry_and_renewal_that_a_step_claims() {
         let notes = waiter
             .into_iter()
             .flat_map(|waiter| verdict.notes.iter().map(move |note| (waiter, note)));
-        let mut sentences: Vec<(ClientId, Time, &String)> = notes
+        let holder = holder_of(explanation.episodes.worst.tenure);
+        let mut sentences: Vec<(Subject, String)> = notes
             .filter(|(_, note)| note.contains("waiter"))
-            .filter_map(|(waiter, note)| Some((waiter.id, waiter.acquired_at?, note)))
+            .filter_map(|(waiter, note)| {
+                let subject =
+                    Subject { run: &run, client: waiter.id, at: waiter.acquired_at?, holder };
+                Some((subject, note.clone()))
+            })
             .collect();
-        for (step, text) in explanation.chain.steps.iter().zip(&verdict.steps) {
+        for (episode, step) in (explanation.episodes.iter())
+            .flat_map(|episode| episode.steps.iter().map(move |step| (episode, step)))
+        {
             let client = match step.kind {
-                StepKind::Fault(_) => continue,
+                StepKind::Fault(_) | StepKind::Complication(..) | StepKind::JobMissed(_) => {
+                    continue;
+                }
                 StepKind::Disruption(client, _)
                 | StepKind::LockEnd(client, _)
                 | StepKind::LockKept(client, _)
                 | StepKind::LockStuck(client, _)
+                | StepKind::Restart(client, _)
                 | StepKind::Rival(client, _)
                 | StepKind::Ending(client, _) => client,
             };
-            sentences.push((client, run.trace.events[step.event].at, &text.text));
+            let at = run.trace.events[step.event].at;
+            let subject = Subject { run: &run, client, at, holder: holder_of(episode.tenure) };
+            sentences.push((subject, text_of(&run, &explanation, step)));
         }
-        for (client, at, text) in sentences {
-            let subject = Subject { run: &run, client, at, holder };
+        for (subject, text) in sentences {
             for (Claim(phrases, holds), hits) in CLAIMS.iter().zip(&mut hits) {
                 let Some(phrase) = phrases.iter().find(|phrase| text.contains(**phrase)) else {
                     continue;

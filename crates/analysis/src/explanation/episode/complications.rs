@@ -1,0 +1,246 @@
+//! Finds the faults that belong to an episode, by what [`Trace::causes`](locksim_model::Trace::causes)
+//! records: that they stop a client, block a message or end the lock.
+
+use locksim_model::activity::{Activity, Blocker};
+use locksim_model::causes::{FaultId, LeasePeriod};
+use locksim_model::event::{LockEndReason, MessageTopic};
+use locksim_model::{ClientId, EventKind, Interval, RenewalPolicy, Time};
+
+use super::{has_gone_wrong, restart};
+use crate::explanation::chain::{Chain, ChainBuilder};
+use crate::explanation::ending;
+use crate::explanation::holder::Holder;
+use crate::explanation::step::{Ending, FaultRole, Rival, StepKind};
+use crate::run::{NEVER, Run};
+
+/// The faults of an episode, each with its role if that does not go without saying.
+struct Findings<'a> {
+    run: &'a Run,
+    list: Vec<(FaultId, Option<FaultRole>)>,
+}
+
+impl ChainBuilder<'_> {
+    /// Adds each fault to `chain` that belongs to it, and that none of its steps names.
+    pub(super) fn add_complications(&self, chain: &mut Chain) {
+        let run = self.run;
+        let mut findings = Findings { run, list: Vec::new() };
+        if let Some(index) = chain.tenure {
+            let holder = self.holder(index);
+            if let Some(exit) =
+                self.chosen_faults().find(|fault| Some(*fault) == holder.halting_fault())
+                && !chain.names(exit)
+            {
+                chain.complications.extend(ending::late_exit(&holder).or(holder.halt()));
+            }
+            findings.add_lock_faults(&holder);
+            findings.add_server_faults(&holder);
+            findings.add_holder_faults(&holder);
+        }
+        for step in &chain.steps {
+            findings.add_step_faults(step.event, &step.kind, chain.tenure);
+        }
+
+        for (id, role) in findings.list {
+            if let Some(fault) = self.chosen_faults().find(|fault| fault.id == id) {
+                chain.add_complication(fault, role);
+            }
+        }
+        chain.introduce_holder_once();
+        if let Some(index) = chain.tenure {
+            chain.complications.extend(restart::new_process(&self.holder(index), chain));
+        }
+    }
+}
+
+impl Findings<'_> {
+    /// Adds the faults that end the lock, or keep the holder's renewals or release from the service.
+    fn add_lock_faults(&mut self, holder: &Holder) {
+        let Holder { client, tenure, attempt, .. } = *holder;
+        let causes = &self.run.trace.causes;
+        let stopped_at = attempt.aborted.map(|(at, _)| at).or(attempt.lease_expired_at);
+        let period = match stopped_at {
+            Some(at) if at < tenure.span.to => causes.period_at(client, at).copied(),
+            _ if tenure.end_reason == Some(LockEndReason::Expired) => {
+                tenure.end.and_then(|end| end.period)
+            }
+            _ => None,
+        };
+        let confirmed_at = attempt.renewals.last().copied().unwrap_or(tenure.span.from);
+        let since = period.map(|period| period.lease.from).or(stopped_at.and(Some(confirmed_at)));
+
+        let mut add_streaks = |topic, since: Time, role| {
+            let streaks = self.run.failed_messages(attempt, topic).filter(|streak| {
+                since <= streak.last
+                    && streak.first <= tenure.span.to
+                    && streak.header.route.server().is_none()
+            });
+            self.list.extend(streaks.map(|streak| (streak.fault, Some(role))));
+        };
+        if let Some(since) = since {
+            add_streaks(MessageTopic::Renewal, since, FaultRole::BlocksRenewal(client));
+        }
+        add_streaks(MessageTopic::Release, tenure.span.from, FaultRole::BlocksRelease(client));
+
+        if let Some(end) = tenure.end
+            && tenure.end_reason != Some(LockEndReason::Released)
+        {
+            if let Some(LeasePeriod { lease, restarted_by: Some(last), .. }) = end.period {
+                // Only the last restart of a lease is recorded, but each earlier recovery was one too.
+                let has_sessions = !self.run.setup().profile().is_timed_by_waiters();
+                let restarts = causes.effects().filter(|fault| {
+                    let is_election =
+                        self.run.trace.events[fault.event].kind == EventKind::LeaderLost;
+                    let is_earlier = (lease.from..causes[last].span.to).contains(&fault.span.to);
+                    fault.id == last
+                        || has_sessions && is_earlier && (is_election || fault.is_outage())
+                });
+                self.list.extend(restarts.map(|fault| (fault.id, Some(FaultRole::ProlongsLock))));
+            }
+            self.list.extend(end.fault.map(|fault| (fault.id(), None)));
+        }
+    }
+
+    /// Adds the faults of single servers, if together they cost the holder its majority.
+    fn add_server_faults(&mut self, holder: &Holder) {
+        let Holder { client, tenure, attempt, .. } = *holder;
+        let trace = &self.run.trace;
+        let topics = [MessageTopic::Request, MessageTopic::Renewal];
+        let streaks = || topics.iter().flat_map(|topic| self.run.failed_messages(attempt, *topic));
+        let removes_key = |event: usize| {
+            trace.effects_of(event).iter().any(|effect| {
+                matches!(effect.kind, EventKind::KeyRemoved { client: id, .. } if id == client)
+                    && (tenure.span.from..=tenure.span.to).contains(&effect.at)
+            })
+        };
+        let faults = trace.causes.effects().filter(|observed| {
+            let is_blocking = || streaks().any(|streak| streak.fault == observed.id);
+            observed.fault.target.server().is_some()
+                && observed.span.from <= tenure.span.to
+                && (removes_key(observed.event) || is_blocking())
+        });
+
+        let profile = self.run.setup().profile();
+        let is_ended_by_server = (tenure.ending_fault())
+            .is_some_and(|ending| trace.causes[ending.id()].fault.target.server().is_some());
+        let is_majority_lost = is_ended_by_server
+            || (attempt.aborted.is_some() || attempt.lock_lost_at.is_some())
+                && faults.clone().count() > (profile.servers - profile.majority()).into();
+        if profile.servers > 1 && is_majority_lost {
+            let role = Some(FaultRole::CostsServer(client));
+            self.list.extend(faults.map(|observed| (observed.id, role)));
+        }
+    }
+
+    /// Adds the faults that stop the holder, or that hold it up while its lease runs out or before a
+    /// late write.
+    fn add_holder_faults(&mut self, holder: &Holder) {
+        let Holder { client, tenure, attempt, index, .. } = *holder;
+        let run = self.run;
+        if !has_gone_wrong(run, index) {
+            return;
+        }
+
+        let lost_at = attempt.lease_expired_at.unwrap_or(NEVER).min(tenure.span.to);
+        let is_overrun = run.setup().clients[client].renewal == RenewalPolicy::Never
+            && run.setup().profile().expires()
+            && (attempt.lease_expired_at).is_some_and(|at| at <= attempt.hold_ended_at);
+        let stopped_at = lost_at.min(attempt.crashed_at.unwrap_or(NEVER));
+        let from = if is_overrun { tenure.span.from } else { stopped_at };
+        let arrivals = holder.sent_writes().filter_map(|write| write.arrival);
+        let last_write = arrivals.max().map_or(Time::ZERO, |event| run.trace.events[event].at);
+        let to = last_write.max(lost_at);
+        let stalls = run.trace.causes.activities[client.index()].iter().filter(|own| {
+            let is_stall = !matches!(own.activity, Activity::Waiting(_) | Activity::Dead);
+            // Once its only write is on its way, it does not matter whether the client runs.
+            let is_needed = own.span.from < attempt.hold_ended_at
+                && (run.workload().is_leader()
+                    || Some(own.span.from) < attempt.write_sent_at.or(Some(NEVER)));
+            is_stall && is_needed && from <= own.span.to && own.span.from <= to
+        });
+        self.list.extend(stalls.filter_map(|own| {
+            let is_held = tenure.span.contains(own.span.from);
+            let is_process = matches!(own.activity, Activity::Paused | Activity::Hung);
+            Some((
+                own.fault?,
+                if is_held && is_process { Some(FaultRole::StallsHolder) } else { None },
+            ))
+        }));
+
+        for write in holder.sent_writes() {
+            let deadline =
+                lost_at.min(attempt.crashed_at.or(attempt.shut_down_at).unwrap_or(NEVER));
+            let is_in_time = write.arrival.is_some_and(|at| run.trace.events[at].at < deadline);
+            if !is_in_time {
+                self.list.extend(write.fault.or(write.blocked_by).map(|id| (id, None)));
+            }
+        }
+    }
+
+    /// Adds the faults on which a step relies that is about another client than the holder of `tenure`.
+    fn add_step_faults(&mut self, event: usize, kind: &StepKind, tenure: Option<usize>) {
+        let run = self.run;
+        let at = run.trace.events[event].at;
+        let ended_at = tenure.map_or(Time::ZERO, |index| run.tenures[index].span.to);
+        match *kind {
+            StepKind::Rival(client, Rival::Takeover(_) | Rival::LeadsAgain { .. }) => {
+                let to = run.attempt_at(client, at).acquired_at.unwrap_or(at);
+                let outage = tenure.and_then(|index| run.tenures[index].end?.outage);
+                let from = outage.map_or(ended_at, |id| run.trace.causes[id].span.from);
+                let waits = run
+                    .trace
+                    .causes
+                    .activities_in(client, Interval { from: from.min(ended_at), to });
+                let role = Some(FaultRole::DelaysHandover);
+                self.list.extend(waits.filter_map(|own| Some((own.fault?, role))));
+            }
+            StepKind::Rival(_, Rival::Skips { period, .. }) | StepKind::JobMissed(period) => {
+                let job = run.jobs.iter().find(|job| job.period == period && job.is_missed);
+                if let Some(job) = job
+                    && !run.is_job_started(period)
+                {
+                    let to = at.max(job.due + run.setup().last_start().since(Time::ZERO));
+                    for client in run.setup().client_ids() {
+                        let span = Interval { from: job.due, to };
+                        let stops = run.trace.causes.activities_in(client, span).filter(|own| {
+                            matches!(own.activity, Activity::Dead | Activity::Paused)
+                        });
+                        let role = Some(FaultRole::MissesJob(period));
+                        self.list.extend(stops.filter_map(|own| Some((own.fault?, role))));
+                        self.add_obstacles(client, span);
+                    }
+                }
+            }
+            StepKind::Rival(_, Rival::AwaitsRelease { .. } | Rival::UnusedGrant { .. }) => {}
+            StepKind::Rival(client, _) => {
+                let attempt = run.attempt_of(event);
+                let to = attempt.aborted.map_or(NEVER, |(at, _)| at);
+                self.add_obstacles(client, Interval { from: attempt.started_at, to });
+            }
+            // A successor that is held up between its read and its write lets the late write in.
+            StepKind::Ending(client, Ending::Overwrite { .. } | Ending::Rejection(..))
+                if let Some(write) = run.trace.causes.write_at(event)
+                    && let writer = run.attempt_of(write.event)
+                    && writer.tenure != tenure =>
+            {
+                let span = Interval { from: writer.acquired_at.unwrap_or(at), to: at };
+                let stalls = run.trace.causes.activities_in(client, span);
+                let faults = stalls.filter_map(|own| own.fault).chain(write.fault);
+                self.list.extend(faults.map(|id| (id, None)));
+            }
+            _ => {}
+        }
+    }
+
+    /// Adds the faults that keep `client` from the lock during `span`.
+    fn add_obstacles(&mut self, client: ClientId, span: Interval) {
+        for own in self.run.trace.causes.activities_in(client, span) {
+            let role = match own.activity {
+                Activity::Waiting(Blocker::Outage | Blocker::OwnFault) => {
+                    Some(FaultRole::BlocksWaiter(client))
+                }
+                _ => None,
+            };
+            self.list.extend(own.fault.map(|id| (id, role)));
+        }
+    }
+}

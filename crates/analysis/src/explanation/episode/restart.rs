@@ -1,0 +1,45 @@
+//! The step in which a new process replaces that of a holder.
+
+use locksim_model::activity::Activity;
+use locksim_model::{Duration, Interval};
+
+use crate::explanation::chain::Chain;
+use crate::explanation::holder::Holder;
+use crate::explanation::step::{NewProcess, ProcessStart, Step, StepKind};
+
+/// Returns the step for the restart of `holder`, if `chain` names its exit and does not already say
+/// all that there is to say about that restart.
+pub(super) fn new_process(holder: &Holder, chain: &Chain) -> Option<Step> {
+    let Holder { run, client, tenure, .. } = *holder;
+    let exit = holder.halting_fault().filter(|exit| exit.fault.restarts_client())?;
+    let event = exit.end_event?;
+    let at = exit.span.to;
+
+    let first_instant = Interval { from: at, to: at + Duration::from_micros(1) };
+    let mut activities = run.trace.causes.activities_in(client, first_instant);
+    let is_waiting = activities.any(|own| matches!(own.activity, Activity::Waiting(_)));
+    let start = if tenure.belongs_to(run.trace.events[event].process_of(client)) {
+        ProcessStart::InheritsLock
+    } else if !is_waiting {
+        ProcessStart::Idles
+    } else if tenure.span.contains(at) {
+        ProcessStart::WaitsForOldLock
+    } else {
+        ProcessStart::RequestsLock
+    };
+
+    // The sentence for the main fault leaves the restart to this step, unlike that for a complication.
+    let is_main_fault =
+        |part: &&Step| matches!(part.kind, StepKind::Disruption(..)) && part.event == exit.event;
+    let is_surprising = matches!(start, ProcessStart::InheritsLock | ProcessStart::WaitsForOldLock);
+    if !chain.parts().iter().any(is_main_fault) && !(is_surprising && chain.names(exit)) {
+        return None;
+    }
+    let process = NewProcess {
+        exit: exit.fault.kind,
+        downtime: exit.span.duration(),
+        start,
+        is_repeat: false,
+    };
+    Some(Step { event, kind: StepKind::Restart(client, process) })
+}
