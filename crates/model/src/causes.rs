@@ -55,12 +55,6 @@ impl Causes {
         faults.filter(|(index, observed)| observed.id.0 == *index).map(|(_, observed)| observed)
     }
 
-    /// Iterates over the [effects](Self::effects) that follow the first. One that exists from time
-    /// zero on is a premise of the run, and counts as neither.
-    pub fn later_faults(&self) -> impl Iterator<Item = &ObservedFault> {
-        self.effects().filter(|observed| observed.span.from > Time::ZERO).skip(1)
-    }
-
     /// Returns the total delay of the faults that share the effect `id`, which is on one message.
     pub fn total_delay(&self, id: FaultId) -> Duration {
         let delays = self.faults.iter().filter(|observed| observed.id == id);

@@ -11,9 +11,8 @@ use locksim_model::causes::ObservedFault;
 use locksim_model::engine::StepBudget;
 use locksim_model::event::{AbortReason, LockEndReason, RejectReason, Write};
 use locksim_model::{ClientId, OutcomeClass, Property, Time};
-use locksim_params::Scenario;
 
-use super::downtime::{Downtime, ends_with_election};
+use super::downtime::{self, Downtime, ends_with_election};
 use super::ending::{self, unread_writes};
 use super::episode::has_gone_wrong;
 use super::holder::{Fate, Holder};
@@ -27,12 +26,14 @@ use crate::run::{AcceptedWrite, ClientAttempt, NEVER, RejectedWrite, Run};
 use crate::sort::CompactSort as _;
 
 /// The steps of one episode.
-#[derive(Clone, PartialEq, Debug)]
+#[derive(Clone, PartialEq, Debug, Default)]
 pub struct Chain {
     /// At most [`Chain::MAX_STEPS`] steps, in the order of their events.
     pub steps: Vec<Step>,
     /// The further faults of the episode, which none of `steps` names.
     pub complications: Vec<Step>,
+    /// The partitions from single servers that a step on a bare majority states together.
+    pub hidden_servers: Vec<ObservedFault>,
     /// The index in [`Run::tenures`] of the tenure that the steps follow, if they follow one.
     pub tenure: Option<usize>,
     /// Whether the run is too unusual for a causal chain. The steps then only list the faults that
@@ -51,7 +52,7 @@ impl Chain {
         steps.dedup_by(|one, other| {
             one.event == other.event && one.fault().and(other.fault()).is_some()
         });
-        Chain { steps, complications: Vec::new(), tenure, is_fallback: false }
+        Chain { steps, tenure, ..Chain::default() }
     }
 
     /// Returns the steps and the complications, in the order of their events.
@@ -63,7 +64,7 @@ impl Chain {
 
     /// Iterates over the faults that the episode names.
     pub fn faults(&self) -> impl Iterator<Item = ObservedFault> {
-        self.parts().into_iter().filter_map(Step::fault)
+        self.hidden_servers.iter().copied().chain(self.parts().into_iter().filter_map(Step::fault))
     }
 
     pub(super) fn names(&self, fault: &ObservedFault) -> bool {
@@ -152,19 +153,6 @@ impl<'a> ChainBuilder<'a> {
     pub fn is_needed(&self, cause: Cause, chain: &Chain) -> bool {
         self.diagnosis.violations.iter().any(|violation| violation.depends_on(cause))
             && !shifts_faults(self.run, cause, &Vec::from_iter(chain.faults()), self.budget)
-    }
-
-    /// Iterates over the effects of the faults that the user has chosen one by one. Those of a built-in
-    /// scenario are its premise, which the sentence above the run states.
-    pub fn chosen_faults(&self) -> impl Iterator<Item = &'a ObservedFault> + use<'a> {
-        let is_custom = self.run.params().scenario == Scenario::Custom;
-        let effects = if is_custom { Some(self.run.trace.causes.effects()) } else { None };
-        effects.into_iter().flatten()
-    }
-
-    /// Returns whether more than one of the [chosen faults](Self::chosen_faults) takes effect.
-    pub fn has_several_faults(&self) -> bool {
-        self.chosen_faults().count() > 1
     }
 
     /// Returns whether the worst that happens is that a leader stalls, and then continues.
@@ -377,10 +365,11 @@ impl<'a> ChainBuilder<'a> {
     /// Returns the downtime that ends when `next` acquires the lock, if it matters.
     fn downtime_ended_by(&self, next: &ClientAttempt) -> Option<Downtime> {
         let run = self.run;
-        let span = *run.idle_intervals.iter().find(|idle| Some(idle.to) == next.acquired_at)?;
+        let span =
+            *downtime::intervals(run).iter().find(|idle| Some(idle.to) == next.acquired_at)?;
         // With a single fault, any other downtime is a routine handover.
         let matters = self.downtime.is_some_and(|longest| longest.span == span)
-            || (run.workload().is_leader() && self.has_several_faults());
+            || (run.workload().is_leader() && self.run.has_several_faults());
         if matters { Some(Downtime::during(run, span)) } else { None }
     }
 
@@ -524,13 +513,24 @@ impl<'a> ChainBuilder<'a> {
             .or_else(|| failed().next())
     }
 
-    /// Returns the first tenure that a fault threatens, or else the first of all.
+    /// Returns the first tenure that a fault threatens, or else the first of all. A fault that a client
+    /// feels takes precedence.
     fn most_eventful_tenure(&self) -> Option<usize> {
         let mut tenures = 0..self.run.tenures.len();
-        let is_disrupted = |&index: &usize| self.holder(index).is_disrupted();
-        let disrupted =
-            if self.faults.is_empty() { None } else { tenures.clone().find(is_disrupted) };
-        disrupted.or(tenures.next())
+        if self.faults.is_empty() {
+            return tenures.next();
+        }
+        let mut threatened = tenures
+            .clone()
+            .filter_map(|index| Some((index, self.run.is_felt(self.holder(index).threat()?))));
+        let first = threatened.next();
+        let felt = match first {
+            Some((_, false)) if self.run.has_several_faults() => {
+                threatened.find(|(_, is_felt)| *is_felt)
+            }
+            _ => None,
+        };
+        felt.or(first).map(|(index, _)| index).or(tenures.next())
     }
 
     fn rejection(&self, rejected: &RejectedWrite) -> Chain {

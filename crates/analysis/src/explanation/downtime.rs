@@ -56,6 +56,16 @@ pub(super) fn ends_with_election(run: &Run, idle: Interval) -> bool {
         .any(|at| idle.from < at && at <= idle.to)
 }
 
+/// Returns the intervals that count as downtime. With several faults, those of a leader are the gaps that
+/// the headline adds up.
+pub(super) fn intervals(run: &Run) -> Vec<Interval> {
+    if run.workload().is_leader() && run.has_several_faults() {
+        run.gaps_in_work()
+    } else {
+        run.idle_intervals.clone()
+    }
+}
+
 impl Downtime {
     /// Returns the duration of the downtime if that is the whole time without a leader.
     pub fn leaderless(&self) -> Option<Duration> {
@@ -75,7 +85,7 @@ impl Downtime {
         let counts = |idle: &&Interval| {
             !needs_election || idle.duration() > lease || ends_with_election(run, **idle)
         };
-        let span = *run.idle_intervals.iter().filter(counts).max_by_key(|idle| idle.duration())?;
+        let span = *intervals(run).iter().filter(counts).max_by_key(|idle| idle.duration())?;
         if span.to == NEVER || span.to >= run.trace.end {
             return None;
         }

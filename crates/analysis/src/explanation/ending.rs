@@ -129,6 +129,11 @@ fn near_miss(run: &Run, accepted: &AcceptedWrite) -> NearMissReason {
         other.period == write.period && other.skipped_at.is_some_and(|skipped| skipped <= at)
     };
 
+    let has_waiter = run.setup().client_ids().any(|client| {
+        let activity = run.trace.causes.activity_before(client, at);
+        activity.is_some_and(|own| matches!(own.activity, Activity::Waiting(_)))
+    });
+
     if is_alone && accepted.sent.arrives_in_lock_delay {
         NearMissReason::LockDelay
     } else if is_down && accepted.has_lease && waits_out_lease {
@@ -140,16 +145,10 @@ fn near_miss(run: &Run, accepted: &AcceptedWrite) -> NearMissReason {
         NearMissReason::RecordedJob
     } else if let Some(other) = run.attempts().find(has_skipped) {
         NearMissReason::AlreadySkipped(other.id)
+    } else if is_alone && !has_waiter && (is_down || run.has_several_faults()) {
+        NearMissReason::NoContender
     } else if is_down {
-        let is_waiting = |client| {
-            let activity = run.trace.causes.activity_before(client, at);
-            activity.is_some_and(|own| matches!(own.activity, Activity::Waiting(_)))
-        };
-        if run.setup().client_ids().any(is_waiting) {
-            NearMissReason::ServerDown
-        } else {
-            NearMissReason::NoContender
-        }
+        NearMissReason::ServerDown
     } else if let Some(read) = next_reader {
         NearMissReason::BeforeRead(read.client)
     } else {

@@ -54,9 +54,6 @@ impl Episodes {
 
     pub(super) fn of(builder: &ChainBuilder) -> Episodes {
         let mut episodes = Episodes { worst: builder.chain(), others: Vec::new() };
-        if episodes.worst.steps.is_empty() {
-            return episodes;
-        }
         // If a leader only stalls, whatever ends its tenure later is another episode.
         let is_stall = builder.is_about_progress()
             && episodes.worst.has(|kind| matches!(kind, StepKind::LockKept(..)));
@@ -92,10 +89,11 @@ impl Episodes {
             }
             let is_stall = causes.activities.iter().flatten().any(|own| {
                 own.fault == Some(fault.id)
-                    && matches!(own.activity, Activity::Paused | Activity::Hung)
+                    && matches!(own.activity, Activity::Paused | Activity::Hung | Activity::Writing)
             });
             // A note on the assumption states which servers a built-in scenario hides.
-            let is_premise = hides_server(&fault.fault) && builder.chosen_faults().next().is_none();
+            let is_premise =
+                hides_server(&fault.fault) && builder.run.chosen_faults().next().is_none();
             if counts_stalls && is_stall {
                 self.worst.add_complication(fault, Some(FaultRole::StallsLeader));
             } else if !is_premise && builder.is_needed(Cause::Fault(fault.fault), &self.worst) {
@@ -116,21 +114,28 @@ impl Episodes {
         &'a self,
         builder: &'a ChainBuilder,
     ) -> impl Iterator<Item = &'a ObservedFault> {
-        builder.chosen_faults().filter(|fault| !self.iter().any(|chain| chain.names(fault)))
+        builder.run.chosen_faults().filter(|fault| !self.iter().any(|chain| chain.names(fault)))
     }
 
     /// Adds `chain` without what is already told, if a fault of its own is then left.
     fn add(&mut self, mut chain: Chain, builder: &ChainBuilder) {
-        if !self.untold(builder).any(|observed| chain.names(observed)) {
-            return;
-        }
+        let own = self.untold(builder).find(|observed| chain.names(observed));
+        let Some(start) = own.map(|fault| fault.event) else { return };
 
         let is_told = |step: &Step| match step.kind {
-            StepKind::Complication(fault, _) => self.iter().any(|other| other.names(&fault)),
+            // A later fault stays, or this step would rely on one that has not been introduced.
+            StepKind::Complication(fault, _) => {
+                fault.event <= start && self.iter().any(|other| other.names(&fault))
+            }
             _ => self.iter().flat_map(Chain::parts).any(|other| other.is_about_same(step)),
         };
         chain.steps.retain(|step| !is_told(step));
         chain.complications.retain(|step| !is_told(step));
+        for step in &mut chain.complications {
+            if let StepKind::Restart(_, process) = &mut step.kind {
+                process.is_brief = true;
+            }
+        }
         self.others.push(chain);
     }
 

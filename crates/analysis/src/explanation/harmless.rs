@@ -28,6 +28,8 @@ pub enum HarmlessReason {
     Protected(ClientId, Protection),
     /// It ends before the lease does.
     WithinLease,
+    /// It is an outage, during which no lease expires.
+    LeaseSuspended,
     /// The write of this holder still arrives under its lock.
     WriteInTime(ClientId),
     /// This holder has already written.
@@ -105,6 +107,9 @@ impl ChainBuilder<'_> {
         let holder = (0..run.tenures.len()).find(is_hit).map(|index| self.holder(index));
         if let Some(holder) = &holder
             && let Some(protection) = holder.immunity(observed)
+            && (protection != Protection::Majority
+                || kind.is_clock_change()
+                || !is_lost(holder, observed))
         {
             return HarmlessReason::Protected(holder.client, protection);
         }
@@ -123,7 +128,7 @@ impl ChainBuilder<'_> {
 
 /// Returns why a fault is harmless that hits `holder` while it works.
 fn reason_for_holder(run: &Run, observed: &ObservedFault, holder: &Holder) -> HarmlessReason {
-    let Holder { client, tenure, attempt, .. } = *holder;
+    let Holder { client, attempt, .. } = *holder;
     let Fault { kind, target, .. } = observed.fault;
     let span = observed.span;
     let write = run.writes_of(attempt).find(|write| match target.writer() {
@@ -140,15 +145,24 @@ fn reason_for_holder(run: &Run, observed: &ObservedFault, holder: &Holder) -> Ha
         _ => {}
     }
 
-    let is_lost = tenure.end_reason != Some(LockEndReason::Released) && tenure.span.to < span.to;
-    match holder.protection(Some(observed), observed.event) {
-        _ if is_lost => HarmlessReason::NoBlockedRenewal(client),
-        Some((_, Protection::LongerLease { .. })) => HarmlessReason::WithinLease,
-        Some((_, Protection::Renewal | Protection::DoneInTime { .. })) | None => {
-            HarmlessReason::LockUnchanged(client)
-        }
-        Some((_, protection)) => HarmlessReason::Protected(client, protection),
+    match holder.protection(Some(observed), observed.event).map(|(_, protection)| protection) {
+        _ if is_lost(holder, observed) => HarmlessReason::NoBlockedRenewal(client),
+        Some(Protection::LongerLease { .. }) => HarmlessReason::WithinLease,
+        Some(Protection::NoExpiryWithoutLeader) => HarmlessReason::LeaseSuspended,
+        Some(
+            protection @ (Protection::RenewalDuring(_)
+            | Protection::Connection
+            | Protection::Keepalive
+            | Protection::NoExpiry),
+        ) => HarmlessReason::Protected(client, protection),
+        _ => HarmlessReason::LockUnchanged(client),
     }
+}
+
+/// Returns whether `holder` loses its lock before `fault` is over.
+fn is_lost(holder: &Holder, fault: &ObservedFault) -> bool {
+    holder.tenure.end_reason != Some(LockEndReason::Released)
+        && holder.tenure.span.to < fault.span.to
 }
 
 /// Returns why a fault is harmless that hits no holder while it works.

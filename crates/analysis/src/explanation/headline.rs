@@ -120,7 +120,7 @@ impl Headline {
         let headline =
             Headline::of_worst(builder.run, builder.diagnosis, builder.downtime, episodes);
         // A failure that settings repeat in every period would only count how long the run is.
-        if builder.has_several_faults() { headline.with_repeats(builder.run) } else { headline }
+        if builder.run.has_several_faults() { headline.with_repeats(builder.run) } else { headline }
     }
 
     /// Makes the headline on the worst episode count those with the same outcome.
@@ -154,7 +154,7 @@ impl Headline {
                 let mut gaps = run.gaps_in_work();
                 let has_election = |gap: &Interval| ends_with_election(run, *gap);
                 if matches!(self, Headline::NoProgress(_)) && !gaps.iter().all(has_election) {
-                    return Headline::NoProgress(Gaps::of(&gaps));
+                    return Headline::NoProgress(Gaps::of(&run.gaps_in_progress()));
                 }
                 gaps.retain(has_election);
                 let min_count = if matches!(self, Headline::Stepdown { .. }) { 2 } else { 1 };

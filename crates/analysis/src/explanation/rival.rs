@@ -201,7 +201,7 @@ impl Succession<'_> {
     fn delay(&self) -> Option<TakeoverDelay> {
         let Succession { run, holder, next, .. } = *self;
         // The wait for a holder in between belongs to the episode of that holder.
-        if next.tenure? > holder.index + 1 && run.trace.causes.later_faults().next().is_some() {
+        if next.tenure? > holder.index + 1 && run.has_several_faults() {
             return None;
         }
 

@@ -55,8 +55,10 @@ pub struct NewProcess {
     pub downtime: Duration,
     /// What it does first.
     pub start: ProcessStart,
-    /// Whether an earlier step has said what a new process lacks.
-    pub is_repeat: bool,
+    /// Whether its predecessor is killed while its shutdown still waits for a write.
+    pub kills_writer: bool,
+    /// Whether the step leaves out what a new process lacks, because another says that or has no room.
+    pub is_brief: bool,
 }
 
 /// What a new process does first.
@@ -79,6 +81,10 @@ pub enum FaultRole {
     BlocksRenewal(ClientId),
     /// It keeps the release of this holder from the service.
     BlocksRelease(ClientId),
+    /// It ends a process that is still trying to release its lock.
+    EndsRelease,
+    /// It replaces a process that has been timing the lease of another.
+    ResetsTimer,
     /// It takes one server from the majority of this holder.
     CostsServer(ClientId),
     /// The lease of a lock that nobody renews is timed anew after it.

@@ -191,7 +191,7 @@ impl Step {
                 Rival::Takeover(Takeover { leaderless, .. }) | Rival::LeadsAgain { leaderless },
             ) if stated.contains(&Topic::Downtime(tenure)) => *leaderless = None,
             StepKind::Restart(_, process) => {
-                process.is_repeat = stated.contains(&Topic::NewProcess)
+                process.is_brief |= stated.contains(&Topic::NewProcess)
             }
             StepKind::LockEnd(_, end) => {
                 if let Some(topic @ Topic::Expiry(cause)) = end.expiry_topic()
@@ -209,6 +209,7 @@ impl Step {
         let delay = |cause| Topic::Delay(tenure, cause);
         let mut topics = match &self.kind {
             StepKind::Fault(_) | StepKind::Complication(..) | StepKind::JobMissed(_) => Vec::new(),
+            StepKind::Restart(_, process) if process.is_brief => Vec::new(),
             StepKind::Restart(..) => vec![Topic::NewProcess],
             StepKind::Disruption(_, disruption) => disruption.topics(),
             StepKind::LockEnd(_, end) => end.topics(&delay),

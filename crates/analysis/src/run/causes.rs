@@ -1,10 +1,13 @@
 //! Looks up the causes that the model has recorded, by attempt, tenure and write.
 
 use locksim_model::activity::{Activity, Blocker};
-use locksim_model::causes::{ActivitySpan, Denial, EndingFault, FailedMessages, SentWrite};
+use locksim_model::causes::{
+    ActivitySpan, Denial, EndingFault, FailedMessages, ObservedFault, SentWrite,
+};
 use locksim_model::event::{DisconnectionCause, LockEndReason, MessageTopic};
 use locksim_model::fact::{AbandonReason, LeaseOrigin, MessageFate};
 use locksim_model::{ClientId, Duration, EventKind, Interval, Route, Time};
+use locksim_params::Scenario;
 
 use super::Run;
 use super::types::{
@@ -15,6 +18,26 @@ use super::types::{
 const MIN_FAILURE_DURATION: Duration = Duration::from_millis(100);
 
 impl Run {
+    /// Iterates over the effects of the faults that the user has chosen one by one. Those of a built-in
+    /// scenario are its premise, which the sentence above the run states.
+    pub fn chosen_faults(&self) -> impl Iterator<Item = &ObservedFault> {
+        let is_custom = self.params().scenario == Scenario::Custom;
+        let effects = if is_custom { Some(self.trace.causes.effects()) } else { None };
+        effects.into_iter().flatten()
+    }
+
+    /// Returns whether more than one of the [chosen faults](Self::chosen_faults) takes effect.
+    pub fn has_several_faults(&self) -> bool {
+        self.chosen_faults().count() > 1
+    }
+
+    /// Returns whether a fault makes a message fail, or holds up a client.
+    pub(crate) fn is_felt(&self, fault: &ObservedFault) -> bool {
+        let causes = &self.trace.causes;
+        causes.failed_messages.iter().any(|streak| streak.fault == fault.id)
+            || causes.activities.iter().flatten().any(|own| own.fault == Some(fault.id))
+    }
+
     /// Returns the streaks of an attempt's messages on `topic` that fail, in either direction.
     pub fn failed_messages(
         &self,

@@ -130,6 +130,7 @@ impl Run {
             }
         }
         run.complete_tenures();
+        run.feature_faulty_jobs();
         for client in run.first_attempts.iter_mut().chain(&mut run.later_attempts) {
             client.resolve_tenure(&run.tenures);
         }

@@ -7,10 +7,11 @@ use locksim_model::event::{LockEndReason, MessageTopic};
 use locksim_model::{ClientId, EventKind, Interval, RenewalPolicy, Time};
 
 use super::{has_gone_wrong, restart};
+use crate::assumption::hides_server;
 use crate::explanation::chain::{Chain, ChainBuilder};
 use crate::explanation::ending;
 use crate::explanation::holder::Holder;
-use crate::explanation::step::{Ending, FaultRole, Rival, StepKind};
+use crate::explanation::step::{Ending, FaultRole, LockHazard, Rival, StepKind};
 use crate::run::{NEVER, Run};
 
 /// The faults of an episode, each with its role if that does not go without saying.
@@ -27,10 +28,20 @@ impl ChainBuilder<'_> {
         if let Some(index) = chain.tenure {
             let holder = self.holder(index);
             if let Some(exit) =
-                self.chosen_faults().find(|fault| Some(*fault) == holder.halting_fault())
+                self.run.chosen_faults().find(|fault| Some(*fault) == holder.halting_fault())
                 && !chain.names(exit)
             {
                 chain.complications.extend(ending::late_exit(&holder).or(holder.halt()));
+            }
+            // The time without a leader counts from when the last one steps down.
+            let stops = |kind: &StepKind| {
+                matches!(
+                    kind,
+                    StepKind::Ending(_, Ending::Abort { .. } | Ending::KeepsWorking { .. })
+                )
+            };
+            if run.has_several_faults() && run.workload().is_leader() && !chain.has(stops) {
+                chain.complications.extend(ending::abort(run, holder.attempt));
             }
             findings.add_lock_faults(&holder);
             findings.add_server_faults(&holder);
@@ -41,9 +52,17 @@ impl ChainBuilder<'_> {
         }
 
         for (id, role) in findings.list {
-            if let Some(fault) = self.chosen_faults().find(|fault| fault.id == id) {
-                chain.add_complication(fault, role);
+            let Some(fault) = self.run.chosen_faults().find(|fault| fault.id == id) else {
+                continue;
+            };
+            let is_stated = hides_server(&fault.fault)
+                && chain
+                    .has(|kind| matches!(kind, StepKind::Disruption(_, LockHazard::BareMajority)))
+                && chain.tenure.is_some_and(|index| fault.event < run.tenures[index].event);
+            if is_stated && !chain.names(fault) {
+                chain.hidden_servers.push(*fault);
             }
+            chain.add_complication(fault, role);
         }
         chain.introduce_holder_once();
         if let Some(index) = chain.tenure {
@@ -80,6 +99,16 @@ impl Findings<'_> {
             add_streaks(MessageTopic::Renewal, since, FaultRole::BlocksRenewal(client));
         }
         add_streaks(MessageTopic::Release, tenure.span.from, FaultRole::BlocksRelease(client));
+
+        if let Some(exit) = holder.exit()
+            && causes
+                .activity_before(client, exit.span.from)
+                .is_some_and(|own| own.activity == Activity::Releasing)
+            && tenure.end_reason != Some(LockEndReason::Released)
+            && tenure.end.is_some()
+        {
+            self.list.push((exit.id, Some(FaultRole::EndsRelease)));
+        }
 
         if let Some(end) = tenure.end
             && tenure.end_reason != Some(LockEndReason::Released)
@@ -148,7 +177,7 @@ impl Findings<'_> {
         let from = if is_overrun { tenure.span.from } else { stopped_at };
         let arrivals = holder.sent_writes().filter_map(|write| write.arrival);
         let last_write = arrivals.max().map_or(Time::ZERO, |event| run.trace.events[event].at);
-        let to = last_write.max(lost_at);
+        let to = attempt.lock_lost_at.map_or(last_write.max(lost_at), |_| NEVER);
         let stalls = run.trace.causes.activities[client.index()].iter().filter(|own| {
             let is_stall = !matches!(own.activity, Activity::Waiting(_) | Activity::Dead);
             // Once its only write is on its way, it does not matter whether the client runs.
@@ -167,8 +196,8 @@ impl Findings<'_> {
         }));
 
         for write in holder.sent_writes() {
-            let deadline =
-                lost_at.min(attempt.crashed_at.or(attempt.shut_down_at).unwrap_or(NEVER));
+            // A shutdown waits for the write.
+            let deadline = lost_at.min(attempt.shut_down_at.unwrap_or(NEVER));
             let is_in_time = write.arrival.is_some_and(|at| run.trace.events[at].at < deadline);
             if !is_in_time {
                 self.list.extend(write.fault.or(write.blocked_by).map(|id| (id, None)));
@@ -184,14 +213,23 @@ impl Findings<'_> {
         match *kind {
             StepKind::Rival(client, Rival::Takeover(_) | Rival::LeadsAgain { .. }) => {
                 let to = run.attempt_at(client, at).acquired_at.unwrap_or(at);
+                if let Some(index) = tenure {
+                    self.add_timer_resets(client, index, to);
+                }
                 let outage = tenure.and_then(|index| run.tenures[index].end?.outage);
                 let from = outage.map_or(ended_at, |id| run.trace.causes[id].span.from);
                 let waits = run
                     .trace
                     .causes
                     .activities_in(client, Interval { from: from.min(ended_at), to });
-                let role = Some(FaultRole::DelaysHandover);
-                self.list.extend(waits.filter_map(|own| Some((own.fault?, role))));
+                self.list.extend(waits.filter_map(|own| {
+                    // A client that is paused outside a wait has not asked for the lock yet.
+                    let is_waiting = own.activity != Activity::Paused;
+                    Some((
+                        own.fault?,
+                        if is_waiting { Some(FaultRole::DelaysHandover) } else { None },
+                    ))
+                }));
             }
             StepKind::Rival(_, Rival::Skips { period, .. }) | StepKind::JobMissed(period) => {
                 let job = run.jobs.iter().find(|job| job.period == period && job.is_missed);
@@ -228,6 +266,23 @@ impl Findings<'_> {
                 self.list.extend(faults.map(|id| (id, None)));
             }
             _ => {}
+        }
+    }
+
+    /// Adds the restarts of a `waiter` that times the lease of the tenure at `index` itself, from when
+    /// that is no longer renewed until the waiter acquires the lock `at`.
+    fn add_timer_resets(&mut self, waiter: ClientId, index: usize, at: Time) {
+        let run = self.run;
+        let Some(period) = run.tenures[index].end.and_then(|end| end.period) else { return };
+        let restarts = run.trace.causes.effects().filter(|observed| {
+            observed.fault.restarts_client()
+                && observed.fault.target.client() == Some(waiter)
+                && (period.lease.from..at).contains(&observed.span.to)
+        });
+        if run.setup().profile().is_timed_by_waiters()
+            && run.tenures[index].end_reason == Some(LockEndReason::Expired)
+        {
+            self.list.extend(restarts.map(|restart| (restart.id, Some(FaultRole::ResetsTimer))));
         }
     }
 

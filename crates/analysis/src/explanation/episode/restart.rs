@@ -1,9 +1,10 @@
 //! The step in which a new process replaces that of a holder.
 
-use locksim_model::activity::Activity;
+use locksim_model::activity::{Activity, Blocker};
 use locksim_model::{Duration, Interval};
 
 use crate::explanation::chain::Chain;
+use crate::explanation::downtime::MIN_REPORTED_DELAY;
 use crate::explanation::holder::Holder;
 use crate::explanation::step::{NewProcess, ProcessStart, Step, StepKind};
 
@@ -18,11 +19,14 @@ pub(super) fn new_process(holder: &Holder, chain: &Chain) -> Option<Step> {
     let first_instant = Interval { from: at, to: at + Duration::from_micros(1) };
     let mut activities = run.trace.causes.activities_in(client, first_instant);
     let is_waiting = activities.any(|own| matches!(own.activity, Activity::Waiting(_)));
+    let mut blocked = run.waits(client, Interval { from: at, to: tenure.span.to.max(at) });
     let start = if tenure.belongs_to(run.trace.events[event].process_of(client)) {
         ProcessStart::InheritsLock
     } else if !is_waiting {
         ProcessStart::Idles
-    } else if tenure.span.contains(at) {
+    } else if blocked.any(|(blocker, wait)| {
+        blocker == Blocker::Holder(client) && wait.span.duration() >= MIN_REPORTED_DELAY
+    }) {
         ProcessStart::WaitsForOldLock
     } else {
         ProcessStart::RequestsLock
@@ -35,11 +39,14 @@ pub(super) fn new_process(holder: &Holder, chain: &Chain) -> Option<Step> {
     if !chain.parts().iter().any(is_main_fault) && !(is_surprising && chain.names(exit)) {
         return None;
     }
+    let last_activity = run.trace.causes.activity_before(client, at);
+    let kills_writer = last_activity.is_some_and(|own| own.activity == Activity::Writing);
     let process = NewProcess {
         exit: exit.fault.kind,
         downtime: exit.span.duration(),
         start,
-        is_repeat: false,
+        kills_writer,
+        is_brief: false,
     };
     Some(Step { event, kind: StepKind::Restart(client, process) })
 }

@@ -30,7 +30,7 @@ pub(super) struct Holder<'a> {
     /// The index of the event that ends the tenure.
     end_event: Option<usize>,
     /// The faults that can affect the client before its tenure ends. Those without which the run ends
-    /// differently come first, and then the longest.
+    /// differently come first, then those that a client feels, and then the largest.
     faults: Vec<ObservedFault>,
     /// The inputs without which the run would end differently.
     causes: Vec<Cause>,
@@ -63,18 +63,14 @@ impl<'a> Holder<'a> {
         faults.compact_sort_by_key(|observed| {
             let is_partial = matches!(observed.fault.target, Target::Connection(_, Some(_)));
             let is_cause = causes.contains(&Cause::Fault(observed.fault));
-            (!is_cause, is_partial, std::cmp::Reverse(observed.fault.duration()))
+            let size = observed.fault.extent.amount();
+            (!is_cause, is_partial, !run.is_felt(observed), std::cmp::Reverse(size))
         });
         let end_event = tenure.end.map(|end| end.event);
         // A fault at the very time of the end can still come after it.
         faults.retain(|fault| end_event.is_none_or(|end| fault.event <= end));
 
         Holder { run, client, index, tenure, attempt, end_event, faults, causes: causes.to_vec() }
-    }
-
-    /// Returns whether the holder was still acting on its lock when a fault began.
-    pub fn is_disrupted(&self) -> bool {
-        self.threat().is_some()
     }
 
     /// Explains why the lock ended or, if the holder kept it for as long as it wanted, why it
@@ -234,7 +230,7 @@ impl<'a> Holder<'a> {
     }
 
     /// Returns the crash or shutdown of the holder, if that happens before its tenure ends.
-    fn exit(&self) -> Option<&ObservedFault> {
+    pub fn exit(&self) -> Option<&ObservedFault> {
         self.faults.iter().find(|observed| {
             [FaultKind::Crash, FaultKind::Shutdown].contains(&observed.fault.kind)
                 && self.attempt.includes(&self.run.trace.events[observed.event])
@@ -250,7 +246,7 @@ impl<'a> Holder<'a> {
 
     /// Returns the first of [`Self::faults`] that is in effect during the holder's work. It is what a
     /// surviving lock is said to withstand, and never the cause of anything.
-    fn threat(&self) -> Option<&ObservedFault> {
+    pub fn threat(&self) -> Option<&ObservedFault> {
         let span = self.tenure.span;
         self.faults.iter().find(|observed| {
             // A clock that was wrong before the grant matters only if clients compare clocks.

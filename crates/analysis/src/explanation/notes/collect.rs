@@ -46,7 +46,7 @@ pub(in crate::explanation) fn collect(
 
     notes.add_downtime();
     let harmless = builder.harmless_faults(episodes);
-    if !harmless.is_empty() && builder.diagnosis.class != OutcomeClass::Incomplete {
+    if !harmless.is_empty() {
         notes.list.push(Note::HarmlessFaults(harmless));
     }
 
@@ -260,7 +260,7 @@ impl Notes<'_> {
             .filter(|attempt| attempt.crashed_at.or(attempt.shut_down_at).is_none())
             .peekable();
         if remaining.peek().is_none() {
-            let is_news = run.is_recurring() && self.builder.has_several_faults();
+            let is_news = run.is_recurring() && self.run.has_several_faults();
             return if is_news { Some(Note::NoClients) } else { None };
         }
 
@@ -369,7 +369,7 @@ impl Notes<'_> {
             .episodes
             .iter()
             .any(|chain| chain.tenure == downtime.last_tenure && chain.faults().next().is_some());
-        if !is_told && !self.run.workload().is_leader() && self.builder.has_several_faults() {
+        if !is_told && !self.run.workload().is_leader() && self.run.has_several_faults() {
             return;
         }
 

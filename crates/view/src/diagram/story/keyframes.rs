@@ -33,7 +33,7 @@ pub fn select_keyframes(run: &Run) -> Vec<Keyframe> {
     // Captions normally cover only the events that decide the outcome. Client A cannot know which
     // events those are, so the client view describes every step instead.
     let style = if run.is_client_view { NarrationStyle::Log } else { NarrationStyle::Caption };
-    let mut later_faults = run.trace.causes.later_faults().peekable();
+    let mut later_faults = run.chosen_faults().skip(1).peekable();
     let mut episode_start = 0;
     for annotated in annotate(run) {
         let Some(caption) = describe_event(&annotated, style, run) else { continue };

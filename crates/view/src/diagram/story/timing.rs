@@ -18,7 +18,7 @@ const AXIS_WIDTH: f64 = 1_000.0;
 
 /// Schedules keyframes for playback, after merging or dropping those that are too many.
 pub fn schedule(run: &Run, mut keyframes: Vec<Keyframe>, steps: &[VerdictStep]) -> Story {
-    let later_faults = run.trace.causes.later_faults().count();
+    let later_faults = run.chosen_faults().skip(1).count();
     let long_story = (LONG_STORY + KEYFRAMES_PER_FAULT * later_faults).min(VERY_LONG_STORY);
     if keyframes.len() > long_story {
         merge_tenures(&mut keyframes);

@@ -31,14 +31,14 @@ impl VerdictWriter<'_> {
             }
             Some(FaultRole::BlocksRenewal(holder)) => holds_up(holder, "check of the lock"),
             Some(FaultRole::BlocksRelease(holder)) => holds_up(holder, "release"),
+            Some(FaultRole::EndsRelease) => ", so it stops trying to release the lock".into(),
+            Some(FaultRole::ResetsTimer) => ", so it has to time the whole lease anew".into(),
             Some(FaultRole::CostsServer(holder)) => {
                 format!(", which costs {holder} one server of its majority")
             }
             Some(FaultRole::ProlongsLock) => ", which postpones the expiry of the lease".into(),
             Some(FaultRole::DelaysHandover) => ", which delays the handover of the lock".into(),
-            Some(FaultRole::BlocksWaiter(waiter)) => {
-                format!(", which keeps {waiter} from the lock")
-            }
+            Some(FaultRole::BlocksWaiter(waiter)) => holds_up(waiter, "request for the lock"),
             Some(FaultRole::MissesJob(job)) => format!(", so it cannot start job {job} in time"),
             Some(FaultRole::StallsHolder) if is_repeat => String::new(),
             Some(FaultRole::StallsHolder) => " while it holds the lock".into(),
@@ -55,6 +55,14 @@ impl VerdictWriter<'_> {
         let downtime = format_duration(process.downtime);
         let restarts =
             format!("{client} restarts {downtime} after its {}", event_noun(process.exit));
+        let restarts = if process.kills_writer {
+            format!(
+                "{restarts}, which kills the old process while that still waits for its {}",
+                self.write_noun()
+            )
+        } else {
+            restarts
+        };
         let workload = self.run.workload();
         let resumes = match (process.start, workload) {
             (ProcessStart::InheritsLock, _) => {
@@ -62,10 +70,10 @@ impl VerdictWriter<'_> {
                     "{restarts} with the same identity, so its new process inherits the lock"
                 );
             }
-            (ProcessStart::WaitsForOldLock, _) if process.is_repeat => {
+            (ProcessStart::WaitsForOldLock, _) if process.is_brief => {
                 return format!("{restarts}, and waits for its own old lock");
             }
-            _ if process.is_repeat => return restarts,
+            _ if process.is_brief => return restarts,
             (_, WorkloadKind::Cron) => "does not resume the job",
             (ProcessStart::Idles, _) => "has nothing left to do",
             (_, WorkloadKind::Update) => "has no copy of the file, so it starts the update again",
@@ -167,6 +175,7 @@ impl VerdictWriter<'_> {
             HarmlessReason::AlreadyWritten(holder) => {
                 format!("{holder}’s {write} has already arrived")
             }
+            HarmlessReason::LeaseSuspended => "no lease expires while it is down".into(),
             HarmlessReason::NoTraffic => "that blocks no message".into(),
             HarmlessReason::DelaysWaiter(waiter) => format!("that only makes {waiter} wait longer"),
             HarmlessReason::NotHolder(client) => format!("{client} does not hold the lock then"),

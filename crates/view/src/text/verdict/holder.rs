@@ -23,6 +23,17 @@ use crate::text::services::{ReleaseText, clock_clause, release_text};
 impl VerdictWriter<'_> {
     /// Describes a fault as it turned out, which is more specific than how it was configured.
     pub(super) fn observed_fault(&self, observed: &ObservedFault) -> String {
+        self.effect(observed) + self.in_all(observed)
+    }
+
+    /// Returns the words that mark a duration as the total of several faults, if it is.
+    fn in_all(&self, observed: &ObservedFault) -> &'static str {
+        let sharing = self.run.trace.causes.faults.iter().filter(|other| other.id == observed.id);
+        let timed = sharing.filter(|other| other.fault.extent.duration().is_some());
+        if timed.count() > 1 && observed.span.to != NEVER { " in all" } else { "" }
+    }
+
+    fn effect(&self, observed: &ObservedFault) -> String {
         let ObservedFault { id, mut fault, span, topic, .. } = *observed;
         let amount = format_duration(match fault.kind {
             FaultKind::Delay => self.run.trace.causes.total_delay(id),
@@ -164,7 +175,8 @@ impl VerdictWriter<'_> {
     ) -> String {
         let fault = self.observed_fault(observed);
         let subject = self.holder_that(holder, progress);
-        let duration = nowrap_duration(&format_exact(observed.span.duration()));
+        let duration =
+            nowrap_duration(&format_exact(observed.span.duration())) + self.in_all(observed);
         let renewal = |text: &str| if stops_renewals { text.to_string() } else { String::new() };
         let has_lease = self.setup.profile().has_lease();
         let owes_email = self.run.workload().is_scheduled() && progress != Progress::Wrote;
@@ -215,6 +227,7 @@ impl VerdictWriter<'_> {
                 renewal("stops renewing when it "),
                 self.write_noun(),
                 format_duration(self.run.trace.causes.total_delay(observed.id))
+                    + self.in_all(observed)
             ),
             FaultKind::SplitBrain
                 if !is_own || (!stops_renewals && progress == Progress::Acquired) =>

@@ -10,7 +10,7 @@ mod outcome;
 use std::fmt;
 
 use locksim_analysis::Run;
-use locksim_analysis::explanation::{Explanation, StepContent, StepKind, Tone};
+use locksim_analysis::explanation::{Episodes, Explanation, StepContent, StepKind, Tone};
 use locksim_model::{Duration, Setup};
 use serde::{Deserialize, Serialize};
 
@@ -97,7 +97,7 @@ pub fn verdict(run: &Run, explanation: &Explanation) -> Verdict {
     };
 
     let steps = episodes.numbered_steps().into_iter().map(|step| VerdictStep {
-        text: nowrap_units(&writer.numbered_step(&step.content)),
+        text: nowrap_units(&writer.numbered_step(&step.content, episodes)),
         event: step.event,
     });
     let notes = notes.iter().map(|note| writer.note(note));
@@ -166,16 +166,26 @@ impl VerdictWriter<'_> {
         if self.run.is_safe_at_any_timing() { "" } else { "by luck, " }
     }
 
-    fn numbered_step(&self, content: &StepContent) -> String {
-        let parts = match content {
-            StepContent::Parts(_, parts) => parts,
+    fn numbered_step(&self, content: &StepContent, episodes: &Episodes) -> String {
+        let (chain, parts) = match content {
+            StepContent::Parts(chain, parts) => (chain, parts),
             StepContent::Rest(faults) => return sentence(&self.remaining_faults(faults)),
         };
         let sentences = parts.iter().enumerate().map(|(index, part)| {
             let is_sequel = index > 0 && matches!(part.kind, StepKind::Complication(..));
             sentence(&format!("{}{}", if is_sequel { "then " } else { "" }, self.part(&part.kind)))
         });
-        sentences.collect::<Vec<String>>().join(" ")
+        let text = sentences.collect::<Vec<String>>().join(" ");
+
+        // The episodes of different jobs would otherwise read as one story.
+        let begins_episode = !episodes.others.is_empty() && parts.first() == chain.parts().first();
+        let job = chain.tenure.and_then(|index| self.run.attempt_for_tenure(index).period);
+        match job {
+            Some(job) if begins_episode && parts[0].fault().is_some() => {
+                format!("Job {job}: {text}")
+            }
+            _ => text,
+        }
     }
 
     fn part(&self, kind: &StepKind) -> String {

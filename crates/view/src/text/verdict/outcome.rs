@@ -93,7 +93,11 @@ impl VerdictWriter<'_> {
                 )
             }
             Rival::StopsAtError => {
-                format!("a waiter gives up at the first error, so {client} never acquires the lock")
+                let has_held = self.run.tenures.iter().any(|tenure| tenure.client == client);
+                let again = if has_held && self.run.has_several_faults() { " again" } else { "" };
+                format!(
+                    "a waiter gives up at the first error, so {client} never acquires the lock{again}"
+                )
             }
             Rival::WaitsForever => format!("{client} requests the lock, but never succeeds"),
         }

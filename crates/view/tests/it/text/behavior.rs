@@ -161,12 +161,7 @@ fn runs() -> impl Iterator<Item = Run> {
 
 /// Returns the text of one part of an explanation, which may share its numbered step with others.
 fn text_of(run: &Run, explanation: &Explanation, part: &Step) -> String {
-    let worst = Chain {
-        steps: vec![part.clone()],
-        complications: Vec::new(),
-        tenure: None,
-        is_fallback: false,
-    };
+    let worst = Chain { steps: vec![part.clone()], ..Chain::default() };
     let episodes = Episodes { worst, others: Vec::new() };
     verdict(run, &Explanation { episodes, ..explanation.clone() }).steps.remove(0).text
 }

@@ -1,11 +1,14 @@
 //! Tests that the explanation of a played run tells every fault, in order and with true numbers.
 
-use locksim_analysis::explanation::{Episodes, Explanation, HarmlessFault, Note, StepContent};
+use locksim_analysis::explanation::{
+    Episodes, Explanation, HarmlessFault, LockHazard, Note, StepContent, StepKind,
+};
 use locksim_analysis::{Run, explain};
+use locksim_model::activity::Activity;
 use locksim_model::causes::{FaultId, ObservedFault};
 use locksim_model::event::{LockEndReason, MessageTopic};
-use locksim_model::trace::SpanKind;
-use locksim_model::{Duration, EventKind, Fault, OutcomeClass, ServiceKind, Time};
+use locksim_model::trace::{Span, SpanKind};
+use locksim_model::{Duration, EventKind, Fault, ServiceKind, Time};
 use locksim_test_support::{
     custom_setups, played_setups, query_string, resolve_query, restart_setups, sample, sweep,
 };
@@ -33,8 +36,7 @@ fn faulty_runs() -> impl Iterator<Item = Run> {
     let custom = sample(custom_setups(ServiceKind::ALL)).take(sweep::input_count(2_000));
     let restarts = sample(restart_setups()).take(sweep::input_count(2_000));
     let others = custom.chain(restarts).map(|params| Run::of(&params.resolve()));
-    let runs = played_runs(3_000).chain(others);
-    runs.filter(|run| run.trace.outcome.class() != OutcomeClass::Incomplete)
+    played_runs(3_000).chain(others)
 }
 
 fn harmless_faults(explanation: &Explanation) -> &[HarmlessFault] {
@@ -49,7 +51,12 @@ fn harmless_faults(explanation: &Explanation) -> &[HarmlessFault] {
 
 fn named_faults(content: &StepContent) -> Vec<ObservedFault> {
     match content {
-        StepContent::Parts(_, parts) => parts.iter().filter_map(|part| part.fault()).collect(),
+        StepContent::Parts(chain, parts) => (parts.iter())
+            .flat_map(|part| match part.kind {
+                StepKind::Disruption(_, LockHazard::BareMajority) => chain.hidden_servers.clone(),
+                _ => Vec::from_iter(part.fault()),
+            })
+            .collect(),
         StepContent::Rest(faults) => faults.clone(),
     }
 }
@@ -125,7 +132,14 @@ fn faults_with_consequences(run: &Run) -> Vec<FaultId> {
         if tenure.span.to < holder.hold_ended_at || holder.crashed_at == Some(holder.hold_ended_at)
         {
             let stop = causes.activity_before(holder.id, tenure.span.to.min(period.until));
-            let stop = stop.filter(|own| own.span.from <= holder.hold_ended_at);
+            // A client that has sent its only write has nothing left to do.
+            let is_done = |at| {
+                !run.workload().is_leader() && holder.write_sent_at.is_some_and(|sent| sent <= at)
+            };
+            let stop = stop.filter(|own| {
+                own.span.from <= holder.hold_ended_at
+                    && !(own.activity == Activity::Paused && is_done(own.span.from))
+            });
             faults.extend(stop.and_then(|own| own.fault));
         }
     }
@@ -185,20 +199,47 @@ fn last_of_eight_steps_sums_up_the_rest() {
     assert!(verdict.steps[7].text.starts_with("More attempts go wrong"), "{verdict}");
 }
 
-/// Returns the intervals in which as many clients work as `matches` accepts, from the first
-/// acquisition on.
-fn intervals_with_workers(run: &Run, matches: fn(usize) -> bool) -> Vec<(Time, Time)> {
+/// A state of the clients that a headline measures.
+#[derive(Clone, Copy, PartialEq)]
+enum Workers {
+    Several,
+    NoLeader,
+    NoProgress,
+}
+
+/// Returns the intervals in which the clients are in `state`, from the first acquisition on.
+fn intervals_with_workers(run: &Run, state: Workers) -> Vec<(Time, Time)> {
     let spans = run.trace.spans();
     let workers = |at: Time| {
-        let active = |kind| {
-            let covering = spans.iter().filter(move |span| (span.from..span.to).contains(&at));
-            covering.filter(move |span| span.kind == kind).map(|span| span.client)
+        let has = |client, kind, at: Time| {
+            let mut own = spans.iter().filter(|span| (span.client, span.kind) == (client, kind));
+            own.any(|span| (span.from..span.to).contains(&at))
         };
-        active(SpanKind::Belief)
-            .filter(|id| active(SpanKind::Pause).all(|other| other != *id))
-            .count()
+        let is_working = |belief: &&Span| {
+            let client = belief.client;
+            let mut pauses = spans.iter().filter(|span| {
+                (span.client, span.kind) == (client, SpanKind::Pause)
+                    && (belief.from..=at).contains(&span.to)
+            });
+            let is_deposed =
+                pauses.next_back().is_some_and(|last| !has(client, SpanKind::Ownership, last.to));
+            let mut activities = run.trace.causes.activities[client.index()].iter();
+            let awaits_write = activities.any(|own| {
+                own.activity == Activity::Writing && own.fault.is_some() && own.span.contains(at)
+            });
+            (belief.from..belief.to).contains(&at)
+                && !has(client, SpanKind::Pause, at)
+                && match state {
+                    Workers::Several => true,
+                    Workers::NoLeader => !is_deposed,
+                    Workers::NoProgress => !is_deposed && !awaits_write,
+                }
+        };
+        spans.iter().filter(|span| span.kind == SpanKind::Belief).filter(is_working).count()
     };
+    let matches = |count| if state == Workers::Several { count > 1 } else { count == 0 };
     let mut times: Vec<Time> = spans.iter().flat_map(|span| [span.from, span.to]).collect();
+    times.extend(run.trace.causes.activities.iter().flatten().map(|own| own.span.from));
     times.sort();
     times.dedup();
     let first = run.attempts().filter_map(|attempt| attempt.acquired_at).min();
@@ -209,7 +250,9 @@ fn intervals_with_workers(run: &Run, matches: fn(usize) -> bool) -> Vec<(Time, T
     let mut intervals: Vec<(Time, Time)> = Vec::new();
     for pair in times.windows(2).filter(|pair| matches(workers(pair[0]))) {
         match intervals.last_mut() {
-            Some(last) if last.1 == pair[0] && (matches(2) || !is_election(pair[0])) => {
+            Some(last)
+                if last.1 == pair[0] && (state != Workers::NoLeader || !is_election(pair[0])) =>
+            {
                 last.1 = pair[1]
             }
             _ => intervals.push((pair[0], pair[1])),
@@ -264,19 +307,23 @@ fn measured(run: &Run, title: &str) -> (usize, Option<Duration>) {
     let elections = || run.attempts().filter_map(|attempt| attempt.acquired_at);
 
     if title.starts_with("No leader") {
-        let mut gaps = intervals_with_workers(run, |workers| workers == 0);
+        let mut gaps = intervals_with_workers(run, Workers::NoLeader);
         gaps.retain(|(from, to)| elections().any(|at| *from < at && at <= *to));
         total(gaps)
     } else if title.starts_with("No progress") {
-        total(intervals_with_workers(run, |workers| workers == 0))
+        total(intervals_with_workers(run, Workers::NoProgress))
     } else if title.contains(" overlap ") {
-        total(intervals_with_workers(run, |workers| workers > 1))
+        total(intervals_with_workers(run, Workers::Several))
     } else if title.starts_with("The email is sent") {
         (deliveries().max().unwrap_or(0), None)
     } else if title.contains("more than once") {
         (deliveries().filter(|count| *count > 1).count(), None)
     } else if title.contains("arrive without the lock") {
         (emails().filter(|email| !email.has_lock).count(), None)
+    } else if title.starts_with("No other job starts") {
+        let starts: Vec<Time> = run.tenures.iter().map(|tenure| tenure.span.from).collect();
+        let gaps = starts.iter().zip(starts.iter().skip(1).chain([&run.trace.end]));
+        (1, gaps.map(|(from, to)| to.since(*from)).max())
     } else if title.starts_with("Writes from") {
         (run.lost_writes(Time::NEVER).len(), None)
     } else {
@@ -292,7 +339,7 @@ fn measured(run: &Run, title: &str) -> (usize, Option<Duration>) {
 #[test]
 fn each_number_in_a_headline_agrees_with_the_events() {
     let mut repeats = 0;
-    for run in played_runs(4_000).filter(|run| run.trace.causes.effects().count() > 1) {
+    for run in played_runs(4_000).filter(|run| run.has_several_faults()) {
         let verdict = verdict_of(&run);
         let title = &verdict.title;
         let (count, seconds) = (stated_count(title), stated_seconds(title));
