@@ -220,6 +220,9 @@ fn every_cause_and_violation_is_in_a_step_or_a_note() {
         "service=chubby&workload=cron&scenario=partition&storage=idempotent&lease=0.5&pause=2.434\
          &renew=work&check=on&abort=on&work=0.153&every=2&schedule=fixed-rate&hold=1.75&deadline=0.35\
          &unlock=early&client-a=checks&lock-delay=2.619645&worst-backoff=on",
+        // The period causes only missed jobs, which a real Laravel server would run.
+        "library=laravel&scenario=partition&lease=1.75&pause=0.623&work=2&every=1.5&hold=2.25\
+         &unlock=early&latency=250&seed=4097938122&tries=33&max-wait=1.627&worst-backoff=on",
     ];
     let regressions = regressions.map(|query| *locksim_test_support::resolve_query(query).params());
     let mut causes = 0;
@@ -228,29 +231,36 @@ fn every_cause_and_violation_is_in_a_step_or_a_note() {
         let explanation = explain(&run);
         let text = verdict(&run, &explanation).to_string().replace('\u{a0}', " ");
         let (diagnosis, query) = (&explanation.diagnosis, query_string(&params));
-        for cause in diagnosis.causes() {
-            let is_named = phrases_for(cause, &run).iter().any(|phrase| text.contains(phrase));
-            let is_inactive = matches!(cause, Cause::Fault(fault)
-                if run.trace.causes.faults.iter().all(|observed| observed.fault != fault));
-            let is_accounted_for = match cause {
-                Cause::Fault(_) => is_inactive && text.contains("never takes effect"),
-                // Without such a setting, a fault with a fixed start merely hits something else.
-                Cause::Setting(_) => {
-                    let faults: Vec<_> = explanation.episodes.worst.faults().collect();
-                    shifts_faults(&run, cause, &faults, &StepBudget::unlimited())
-                }
-            };
-            assert!(is_named || is_accounted_for, "{query}\n{cause:?}\n{text}");
-            causes += 1;
-        }
         for finding in &diagnosis.violations {
+            // A real server would start a second copy of a job that the run misses, and the verdict
+            // says so in place of that violation and of the settings that cause it.
+            let is_replaced = finding.property == Property::MissedJob
+                && diagnosis.decisive_violation() != Some(finding)
+                && text.contains("Laravel starts another");
+            for &cause in finding.causes.iter().filter(|cause| cause.is_fault() || !is_replaced) {
+                let is_named = phrases_for(cause, &run).iter().any(|phrase| text.contains(phrase));
+                let is_accounted_for = match cause {
+                    Cause::Fault(fault) => {
+                        run.trace.causes.faults.iter().all(|observed| observed.fault != fault)
+                            && text.contains("never takes effect")
+                    }
+                    // Without such a setting, a fault with a fixed start merely hits something else.
+                    Cause::Setting(_) => {
+                        let faults: Vec<_> = explanation.episodes.worst.faults().collect();
+                        shifts_faults(&run, cause, &faults, &StepBudget::unlimited())
+                    }
+                };
+                assert!(is_named || is_accounted_for, "{query}\n{cause:?}\n{text}");
+            }
+
             // Where two leases overlap and nothing worse happens, a late write adds nothing.
             let is_reported =
                 phrases_for_violation(finding.property).iter().any(|phrase| text.contains(phrase));
             let is_implied =
                 finding.property == Property::LateWrite && !diagnosis.class.is_violation();
-            assert!(is_reported || is_implied, "{query}\n{finding:?}\n{text}");
+            assert!(is_reported || is_implied || is_replaced, "{query}\n{finding:?}\n{text}");
         }
+        causes += diagnosis.causes().len();
     }
     assert!(causes > sweep::min_hits(1_200), "only {causes} causes");
 }
