@@ -226,12 +226,12 @@ pub fn rerun_without(run: &Resolved, trace: &Trace, causes: &[Cause]) -> Setup {
     Setup { min_duration: until.since(Time::ZERO), ..*without_causes(run, causes).setup() }
 }
 
-/// Returns whether one of `faults` would hit the work of another holder, or of none, in the run without `cause`.
+/// Returns whether one of `faults` would hit the work of another holder, or of none, in the run without `causes`.
 /// Faults that start at a fixed time do not move with the events around them, so such a rerun says
-/// nothing about `cause` itself.
+/// nothing about `causes` themselves.
 pub fn shifts_faults(
     run: &Run,
-    cause: Cause,
+    causes: &[Cause],
     faults: &[ObservedFault],
     budget: &StepBudget,
 ) -> bool {
@@ -253,7 +253,7 @@ pub fn shifts_faults(
     if timed.clone().next().is_none() {
         return false;
     }
-    let rerun = Trace::with_budget(&rerun_without(&run.resolved, &run.trace, &[cause]), budget);
+    let rerun = Trace::with_budget(&rerun_without(&run.resolved, &run.trace, causes), budget);
     timed.any(|observed| {
         hit_holder(&rerun, observed.fault) != hit_holder(&run.trace, observed.fault)
     })

@@ -58,7 +58,8 @@ impl Chain {
     /// Returns the steps and the complications, in the order of their events.
     pub fn parts(&self) -> Vec<&Step> {
         let mut parts: Vec<&Step> = self.complications.iter().chain(&self.steps).collect();
-        parts.compact_sort_by_key(|part| part.event);
+        // A restart can share the event of the exit that it follows.
+        parts.compact_sort_by_key(|part| (part.event, matches!(part.kind, StepKind::Restart(..))));
         parts
     }
 
@@ -68,7 +69,14 @@ impl Chain {
     }
 
     pub(super) fn names(&self, fault: &ObservedFault) -> bool {
-        self.faults().any(|named| named.id == fault.id)
+        let named = self.steps.iter().chain(&self.complications).filter_map(Step::fault);
+        named.chain(self.hidden_servers.iter().copied()).any(|named| named.id == fault.id)
+    }
+
+    /// Returns whether the episode names `fault`, and not only because that delays another client.
+    pub(super) fn claims(&self, fault: &ObservedFault) -> bool {
+        let borrows = |step: &Step| step.is_borrowed() && step.event == fault.event;
+        self.names(fault) && !self.complications.iter().any(borrows)
     }
 
     pub(super) fn first_event(&self) -> usize {
@@ -152,7 +160,7 @@ impl<'a> ChainBuilder<'a> {
     /// would hit another moment of the run without it.
     pub fn is_needed(&self, cause: Cause, chain: &Chain) -> bool {
         self.diagnosis.violations.iter().any(|violation| violation.depends_on(cause))
-            && !shifts_faults(self.run, cause, &Vec::from_iter(chain.faults()), self.budget)
+            && !shifts_faults(self.run, &[cause], &Vec::from_iter(chain.faults()), self.budget)
     }
 
     /// Returns whether the worst that happens is that a leader stalls, and then continues.
@@ -460,7 +468,7 @@ impl<'a> ChainBuilder<'a> {
     /// Builds the chain for the tenure at `index`, however that ends.
     pub fn follow_to_end(&self, index: usize) -> Chain {
         let run = self.run;
-        let Some(attempt) = run.attempts().find(|attempt| attempt.tenure == Some(index)) else {
+        let Some(attempt) = run.holder_attempt(index) else {
             return self.follow(index, None, None);
         };
         if let Some((next, ending)) = self.collision(attempt) {

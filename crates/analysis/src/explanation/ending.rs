@@ -3,7 +3,7 @@
 use locksim_model::activity::Activity;
 use locksim_model::causes::{FailedMessages, SentWrite};
 use locksim_model::engine::StepBudget;
-use locksim_model::event::{AbortReason, LockEndReason, MessageTopic, RejectReason};
+use locksim_model::event::{AbortReason, LockEndReason, MessageTopic, RejectReason, Write};
 use locksim_model::fact::{AbandonReason, MessageFate};
 use locksim_model::protocol::Protocol;
 use locksim_model::{AbortPolicy, Event, EventKind, FaultKind, Outcome, StorageCheckKind, Time};
@@ -15,8 +15,22 @@ use super::step::{
 };
 use crate::run::{AcceptedWrite, ClientAttempt, RejectedWrite, Run};
 
-/// Returns the accepted writes that `accepted` replaces without having read them, oldest first.
+/// Returns the accepted writes that `accepted` replaces without having read them, oldest first. Those
+/// of a restarted client's single update do not count, because they make the same change.
 pub(super) fn unread_writes<'a>(run: &'a Run, accepted: &AcceptedWrite) -> &'a [AcceptedWrite] {
+    if repeats_own_update(run, accepted) { &[] } else { replaced_writes(run, accepted) }
+}
+
+/// Returns whether `accepted` replaces only the same update by another process of its client.
+fn repeats_own_update(run: &Run, accepted: &AcceptedWrite) -> bool {
+    let Write { client, generation, .. } = accepted.write;
+    let replaced = || replaced_writes(run, accepted).iter().map(|other| other.write);
+    !run.is_recurring()
+        && replaced().all(|other| other.client == client)
+        && replaced().any(|other| other.generation != generation)
+}
+
+fn replaced_writes<'a>(run: &'a Run, accepted: &AcceptedWrite) -> &'a [AcceptedWrite] {
     if accepted.write.period.is_some() {
         return &[];
     }
@@ -134,7 +148,9 @@ fn near_miss(run: &Run, accepted: &AcceptedWrite) -> NearMissReason {
         activity.is_some_and(|own| matches!(own.activity, Activity::Waiting(_)))
     });
 
-    if is_alone && accepted.sent.arrives_in_lock_delay {
+    if repeats_own_update(run, accepted) {
+        NearMissReason::SameUpdate
+    } else if is_alone && accepted.sent.arrives_in_lock_delay {
         NearMissReason::LockDelay
     } else if is_down && accepted.has_lease && waits_out_lease {
         let release =

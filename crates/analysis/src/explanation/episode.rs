@@ -7,12 +7,13 @@
 mod complications;
 mod restart;
 
-use locksim_model::EventKind;
 use locksim_model::activity::Activity;
-use locksim_model::causes::ObservedFault;
+use locksim_model::causes::{FaultId, ObservedFault};
 use locksim_model::event::LockEndReason;
+use locksim_model::{ClientId, EventKind, Interval, Time};
 
 use super::chain::{Chain, ChainBuilder};
+use super::harmless::Influence;
 use super::step::{
     Ending, FaultRole, LockEnd, LockHazard, Progress, Rival, RivalAction, Step, StepKind,
 };
@@ -62,44 +63,66 @@ impl Episodes {
         }
 
         let run = builder.run;
-        let tenures = (0..run.tenures.len()).filter(|&index| has_gone_wrong(run, index));
-        let tenures = tenures.map(|index| builder.brief_chain(index));
-        let jobs = run.jobs.iter().filter_map(|job| builder.unstarted_job_chain(job));
-        let mut candidates = tenures.chain(builder.failed_waits()).chain(jobs);
-        while episodes.untold(builder).next().is_some()
-            && let Some(mut chain) = candidates.next()
-        {
-            builder.add_complications(&mut chain);
+        for index in 0..run.tenures.len() {
+            if episodes.unclaimed_faults(run).any(|fault| is_near_tenure(run, fault, index))
+                && has_gone_wrong(run, index)
+            {
+                episodes.add(builder.brief_chain(index), builder);
+            }
+        }
+        for chain in builder.failed_waits() {
             episodes.add(chain, builder);
         }
-        episodes.others.compact_sort_by_key(Chain::first_event);
-        episodes.end_at_handovers(run);
+        for job in run.jobs.iter().filter(|job| job.is_missed) {
+            if episodes.unexplained_faults(run).any(|fault| is_felt_in_period(run, fault, job.due))
+                && let Some(chain) = builder.unstarted_job_chain(job)
+            {
+                episodes.add(chain, builder);
+            }
+        }
 
+        episodes.others.compact_sort_by_key(Chain::first_event);
+        episodes.return_borrowed_faults();
+        episodes.end_at_handovers(run);
         episodes.add_remaining_faults(builder);
         episodes
     }
 
-    /// Adds the faults to the worst episode that no episode names, although the headline depends on them.
+    /// Adds the faults to the worst episode that no episode names, although the outcome depends on them.
     fn add_remaining_faults(&mut self, builder: &ChainBuilder) {
-        let causes = &builder.run.trace.causes;
+        let run = builder.run;
+        let causes = &run.trace.causes;
         let counts_stalls = builder.is_about_progress();
+        let is_built_in = run.chosen_faults().next().is_none();
         for fault in causes.effects() {
             if self.iter().any(|chain| chain.names(fault)) {
                 continue;
             }
-            let is_stall = causes.activities.iter().flatten().any(|own| {
-                own.fault == Some(fault.id)
-                    && matches!(own.activity, Activity::Paused | Activity::Hung | Activity::Writing)
+
+            let is_stall = causes.activities.iter().flatten().any(|span| {
+                span.fault == Some(fault.id)
+                    && matches!(
+                        span.activity,
+                        Activity::Paused | Activity::Hung | Activity::Writing
+                    )
             });
-            // A note on the assumption states which servers a built-in scenario hides.
-            let is_premise =
-                hides_server(&fault.fault) && builder.run.chosen_faults().next().is_none();
             if counts_stalls && is_stall {
                 self.worst.add_complication(fault, Some(FaultRole::StallsLeader));
-            } else if !is_premise && builder.is_needed(Cause::Fault(fault.fault), &self.worst) {
-                // The records do not show every way in which a fault can be needed, such as a counter
-                // of tokens that a failover resets.
-                self.worst.add_complication(fault, None);
+                continue;
+            }
+
+            // The records do not show every way in which a fault can matter, such as a counter of
+            // tokens that a failover resets, or one clock jump that cancels another.
+            if is_built_in {
+                // A note on the assumption states which servers a scenario hides.
+                let is_needed = builder.is_needed(Cause::Fault(fault.fault), &self.worst);
+                if is_needed && !hides_server(&fault.fault) {
+                    self.worst.add_complication(fault, None);
+                }
+            } else if let Influence::Direct(class) = builder.influence(fault, self) {
+                let is_worse = class.is_violation() && class < run.trace.outcome.class();
+                let role = if is_worse { Some(FaultRole::PreventsWorse) } else { None };
+                self.worst.add_complication(fault, role);
             }
         }
     }
@@ -109,34 +132,52 @@ impl Episodes {
         std::iter::once(&self.worst).chain(&self.others)
     }
 
-    /// Iterates over the effects of faults that no episode names.
-    pub(super) fn untold<'a>(
+    /// Iterates over the chosen faults that no episode names.
+    pub(super) fn unexplained_faults<'a>(
         &'a self,
-        builder: &'a ChainBuilder,
+        run: &'a Run,
     ) -> impl Iterator<Item = &'a ObservedFault> {
-        builder.run.chosen_faults().filter(|fault| !self.iter().any(|chain| chain.names(fault)))
+        run.chosen_faults().filter(|fault| !self.iter().any(|chain| chain.names(fault)))
     }
 
-    /// Adds `chain` without what is already told, if a fault of its own is then left.
+    /// Iterates over the chosen faults that no episode [claims](Chain::claims).
+    fn unclaimed_faults<'a>(&'a self, run: &'a Run) -> impl Iterator<Item = &'a ObservedFault> {
+        run.chosen_faults().filter(|fault| !self.iter().any(|chain| chain.claims(fault)))
+    }
+
+    /// Adds `chain` without what is already told, if it has a fault of its own.
     fn add(&mut self, mut chain: Chain, builder: &ChainBuilder) {
-        let own = self.untold(builder).find(|observed| chain.names(observed));
-        let Some(start) = own.map(|fault| fault.event) else { return };
+        let run = builder.run;
+        builder.add_complications(&mut chain);
+        let claimed = self.unclaimed_faults(run).find(|fault| chain.claims(fault));
+        let first =
+            claimed.or_else(|| self.unexplained_faults(run).find(|fault| chain.names(fault)));
+        let Some(start) = first.map(|fault| fault.event) else { return };
 
         let is_told = |step: &Step| match step.kind {
             // A later fault stays, or this step would rely on one that has not been introduced.
             StepKind::Complication(fault, _) => {
-                fault.event <= start && self.iter().any(|other| other.names(&fault))
+                fault.event < start && self.iter().any(|other| other.names(&fault))
             }
             _ => self.iter().flat_map(Chain::parts).any(|other| other.is_about_same(step)),
         };
         chain.steps.retain(|step| !is_told(step));
         chain.complications.retain(|step| !is_told(step));
-        for step in &mut chain.complications {
-            if let StepKind::Restart(_, process) = &mut step.kind {
-                process.is_brief = true;
-            }
-        }
+        restart::shorten(&mut chain, run);
         self.others.push(chain);
+    }
+
+    /// Removes each fault from the episodes that it only delays, if another episode claims it.
+    fn return_borrowed_faults(&mut self) {
+        let claimed: Vec<FaultId> = (self.iter())
+            .flat_map(|chain| chain.faults().filter(|fault| chain.claims(fault)))
+            .map(|fault| fault.id)
+            .collect();
+        for chain in std::iter::once(&mut self.worst).chain(&mut self.others) {
+            chain.complications.retain(|step| {
+                !step.is_borrowed() || step.fault().is_none_or(|fault| !claimed.contains(&fault.id))
+            });
+        }
     }
 
     /// Keeps an episode from saying what its successor does, if the next episode tells that.
@@ -198,6 +239,27 @@ fn detailed_steps(chain: &Chain) -> Vec<NumberedStep<'_>> {
     steps.collect()
 }
 
+/// Returns whether `fault` can belong to the tenure at `index`. This spares building a chain for each
+/// of the thousands of tenures that a setting can make go wrong.
+fn is_near_tenure(run: &Run, fault: &ObservedFault, index: usize) -> bool {
+    let start = |index: Option<usize>| run.tenures.get(index?).map(|tenure| tenure.span.from);
+    // A waiter can be hit as many tenures earlier as there are clients ahead of it.
+    let from = start(index.checked_sub(ClientId::MAX)).unwrap_or(Time::ZERO);
+    let to = start(Some(index + ClientId::MAX)).unwrap_or(NEVER);
+    let is_ending = run.tenures[index].ending_fault().is_some_and(|ending| ending.id() == fault.id);
+    let last = if fault.span.to == NEVER { fault.span.from } else { fault.span.to };
+    is_ending || (fault.span.from <= to && from <= last)
+}
+
+/// Returns whether `fault` holds up a client in the job period that begins at `due`.
+fn is_felt_in_period(run: &Run, fault: &ObservedFault, due: Time) -> bool {
+    let period =
+        Interval { from: due, to: due + run.setup().workload.period().unwrap_or_default() };
+    run.setup().client_ids().any(|client| {
+        run.trace.causes.activities_in(client, period).any(|span| span.fault == Some(fault.id))
+    })
+}
+
 /// Returns whether the tenure at `index` costs its holder the lock or its work, or lets a write
 /// through that the lock does not protect.
 pub(super) fn has_gone_wrong(run: &Run, index: usize) -> bool {
@@ -209,11 +271,11 @@ pub(super) fn has_gone_wrong(run: &Run, index: usize) -> bool {
     }
 
     run.attempts().filter(|attempt| attempt.tenure == Some(index)).any(|attempt| {
-        let exit = attempt.crashed_at.or(attempt.shut_down_at);
+        let has_stopped = attempt.exited_at().is_some() || attempt.hangs_forever();
         let is_done = !run.workload().is_leader() && run.writes_of(attempt).next().is_some();
         let is_overdue = |at| !run.is_lease_suspended(attempt.id, at);
         attempt.aborted.is_some()
-            || (exit.is_some() && !is_done)
+            || (has_stopped && !is_done)
             || run.rejected_writes.iter().any(|write| run.is_sent_in(&write.sent, attempt))
             || (run.writes_of(attempt))
                 .any(|write| !write.has_lock || (!write.has_lease && is_overdue(write.at)))

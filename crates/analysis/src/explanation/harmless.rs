@@ -2,14 +2,14 @@
 
 use locksim_model::causes::ObservedFault;
 use locksim_model::event::LockEndReason;
-use locksim_model::{ClientId, Fault, FaultKind, OutcomeClass, Start, Target};
+use locksim_model::{ClientId, Fault, FaultKind, Outcome, OutcomeClass, Property, Start, Target};
 use locksim_params::Scenario;
 
-use super::chain::ChainBuilder;
+use super::chain::{Chain, ChainBuilder};
 use super::episode::Episodes;
 use super::holder::{Holder, affects};
 use super::step::Protection;
-use crate::diagnosis::Cause;
+use crate::diagnosis::{Cause, is_violated, rerun_without, shifts_faults};
 use crate::run::{NEVER, Run};
 
 /// A fault that costs no lock, update or job.
@@ -17,6 +17,8 @@ use crate::run::{NEVER, Run};
 pub enum HarmlessFault {
     /// It takes effect, but is harmless for this reason.
     Survived(ObservedFault, HarmlessReason),
+    /// It is harmless in itself for this reason, but decides what the faults with a fixed start hit.
+    Shifts(ObservedFault, HarmlessReason),
     /// It never takes effect. Contains its client, if the reason is that this client is not running.
     Inactive(Fault, Option<ClientId>),
 }
@@ -44,8 +46,19 @@ pub enum HarmlessReason {
     NoHolder,
     /// This holder loses its lock meanwhile, but the fault blocks none of its renewals.
     NoBlockedRenewal(ClientId),
-    /// This holder keeps its lock, by no mechanism that has a name.
+    /// This holder keeps its lock, for another reason.
     LockUnchanged(ClientId),
+}
+
+/// What a rerun shows about a fault that no record ties to an episode.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub(super) enum Influence {
+    /// The run ends in the same way without it.
+    None,
+    /// The run ends differently without it, because the other faults then hit something else.
+    Timing,
+    /// The other faults hit the same holders without it, and the run then has this class.
+    Direct(OutcomeClass),
 }
 
 impl HarmlessFault {
@@ -60,7 +73,14 @@ impl ChainBuilder<'_> {
     pub(super) fn harmless_faults(&self, episodes: &Episodes) -> Vec<HarmlessFault> {
         let run = self.run;
         let survived = |fault: &ObservedFault| HarmlessFault::Survived(*fault, self.reason(fault));
-        let mut faults: Vec<HarmlessFault> = episodes.untold(self).map(survived).collect();
+        let classify = |fault: &ObservedFault| match self.influence(fault, episodes) {
+            Influence::None => survived(fault),
+            Influence::Timing | Influence::Direct(_) => {
+                HarmlessFault::Shifts(*fault, self.reason(fault))
+            }
+        };
+        let mut faults: Vec<HarmlessFault> =
+            episodes.unexplained_faults(run).map(classify).collect();
 
         let mut inactive = run.setup().faults.to_vec();
         for observed in self.faults {
@@ -83,7 +103,7 @@ impl ChainBuilder<'_> {
             let has_exited = |client: &ClientId| {
                 let Start::At(at) = fault.start else { return false };
                 let attempt = run.attempt_at(*client, at);
-                let exit = attempt.crashed_at.or(attempt.shut_down_at);
+                let exit = attempt.exited_at();
                 exit.unwrap_or(attempt.finished_at) <= at
             };
             HarmlessFault::Inactive(fault, fault.target.client().filter(has_exited))
@@ -91,13 +111,36 @@ impl ChainBuilder<'_> {
         faults
     }
 
+    /// Runs the simulation again without `fault`, and without those that share its effect.
+    pub(super) fn influence(&self, fault: &ObservedFault, episodes: &Episodes) -> Influence {
+        let run = self.run;
+        let sharing = self.faults.iter().filter(|other| other.id == fault.id);
+        let causes: Vec<Cause> = sharing.map(|other| Cause::Fault(other.fault)).collect();
+        let without =
+            Outcome::with_budget(&rerun_without(&run.resolved, &run.trace, &causes), self.budget);
+
+        let is_same = |property: &Property| {
+            is_violated(*property, &without) == is_violated(*property, &run.trace.outcome)
+        };
+        if without.class() == OutcomeClass::Incomplete || Property::ALL.iter().all(is_same) {
+            return Influence::None;
+        }
+        let others: Vec<ObservedFault> = episodes.iter().flat_map(Chain::faults).collect();
+        if shifts_faults(run, &causes, &others, self.budget) {
+            Influence::Timing
+        } else {
+            Influence::Direct(without.class())
+        }
+    }
+
     fn reason(&self, observed: &ObservedFault) -> HarmlessReason {
         let run = self.run;
         let Fault { kind, target, .. } = observed.fault;
         let is_hit = |index: &usize| {
             let tenure = &run.tenures[*index];
-            let holder = run.attempts().find(|attempt| attempt.tenure == Some(*index));
-            let until = holder.map_or(tenure.span.from, |holder| holder.hold_ended_at);
+            let holders = run.attempts().filter(|attempt| attempt.tenure == Some(*index));
+            let until =
+                holders.map(|holder| holder.hold_ended_at).max().unwrap_or(tenure.span.from);
             // What a server does to a lock does not depend on whether the holder is still at work.
             let until =
                 if target.client().is_none() && !observed.is_outage() { NEVER } else { until };

@@ -26,7 +26,7 @@ pub enum Headline {
     /// Two jobs or leaders work at the same time. Contains the longest overlap.
     WorkOverlap(Overlap),
     /// Jobs or leaders work at the same time more than once.
-    WorkOverlaps(Gaps),
+    WorkOverlaps(IntervalSummary),
     /// These clients have a valid local lease at the same time.
     LeaseOverlap(Vec<ClientId>),
     /// Storage accepts a late write from these clients.
@@ -60,13 +60,13 @@ pub enum Headline {
         condition: LeaderCondition,
     },
     /// There is no leader in these gaps.
-    NoLeader(Gaps),
+    NoLeader(IntervalSummary),
     /// Every candidate has exited, so there is no leader any more.
     NoLeaderLeft,
     /// This client starts when there is no leader, and it takes this long until there is one.
     LateCandidate(ClientId, Duration),
     /// The leader does no work in these gaps, and then continues.
-    NoProgress(Gaps),
+    NoProgress(IntervalSummary),
     /// This client becomes leader without any downtime.
     LeaderChanges(ClientId),
     /// This client is the only leader.
@@ -88,19 +88,19 @@ pub enum Headline {
     Unknown,
 }
 
-/// The intervals in which something is amiss.
+/// A summary of the intervals that a headline reports.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Gaps {
+pub struct IntervalSummary {
     /// Their number.
     pub count: usize,
     /// Their total duration.
     pub total: Duration,
 }
 
-impl Gaps {
-    fn of(spans: &[Interval]) -> Gaps {
+impl IntervalSummary {
+    fn of(spans: &[Interval]) -> IntervalSummary {
         let total = spans.iter().fold(Duration::ZERO, |sum, span| sum + span.duration());
-        Gaps { count: spans.len(), total }
+        IntervalSummary { count: spans.len(), total }
     }
 }
 
@@ -120,7 +120,13 @@ impl Headline {
         let headline =
             Headline::of_worst(builder.run, builder.diagnosis, builder.downtime, episodes);
         // A failure that settings repeat in every period would only count how long the run is.
-        if builder.run.has_several_faults() { headline.with_repeats(builder.run) } else { headline }
+        let is_custom_gap = matches!(headline, Headline::NoLeader(_))
+            && builder.run.chosen_faults().next().is_some();
+        if builder.run.has_several_faults() || is_custom_gap {
+            headline.with_repeats(builder.run)
+        } else {
+            headline
+        }
     }
 
     /// Makes the headline on the worst episode count those with the same outcome.
@@ -128,7 +134,7 @@ impl Headline {
         let duplicates = run.jobs.iter().filter(|job| job.deliveries > 1).count();
         let late = run.unlocked_writes().count();
         let missed = run.trace.outcome.missed;
-        let is_unheard = |client| {
+        let has_no_write = |client| {
             !run.has_written(client)
                 && run.rejected_writes.iter().all(|rejected| rejected.write.client != client)
         };
@@ -139,7 +145,7 @@ impl Headline {
             }
             Headline::WorkOverlap(_) if run.work_overlaps.len() > 1 => {
                 let overlaps = run.work_overlaps.iter().map(|overlap| overlap.span);
-                Headline::WorkOverlaps(Gaps::of(&Vec::from_iter(overlaps)))
+                Headline::WorkOverlaps(IntervalSummary::of(&Vec::from_iter(overlaps)))
             }
             Headline::JobMissed(_) | Headline::JobsMissed(..) | Headline::JobsBlocked(_)
                 if missed as usize > run.longest_missed_streak().len() =>
@@ -154,14 +160,18 @@ impl Headline {
                 let mut gaps = run.gaps_in_work();
                 let has_election = |gap: &Interval| ends_with_election(run, *gap);
                 if matches!(self, Headline::NoProgress(_)) && !gaps.iter().all(has_election) {
-                    return Headline::NoProgress(Gaps::of(&run.gaps_in_progress()));
+                    return Headline::NoProgress(IntervalSummary::of(&run.gaps_in_progress()));
                 }
                 gaps.retain(has_election);
                 let min_count = if matches!(self, Headline::Stepdown { .. }) { 2 } else { 1 };
-                if gaps.len() < min_count { self } else { Headline::NoLeader(Gaps::of(&gaps)) }
+                if gaps.len() < min_count {
+                    self
+                } else {
+                    Headline::NoLeader(IntervalSummary::of(&gaps))
+                }
             }
             // The steps tell of a rejected write, but an update that is never made is worse.
-            Headline::DataSafe(_) if run.setup().client_ids().any(is_unheard) => {
+            Headline::DataSafe(_) if run.setup().client_ids().any(has_no_write) => {
                 Headline::without_loss(run)
             }
             headline => headline,
@@ -218,7 +228,7 @@ impl Headline {
     fn without_leader(downtime: &Downtime) -> Headline {
         match downtime.late_candidate {
             Some(client) => Headline::LateCandidate(client, downtime.span.duration()),
-            None => Headline::NoLeader(Gaps::of(&[downtime.span])),
+            None => Headline::NoLeader(IntervalSummary::of(&[downtime.span])),
         }
     }
 
@@ -331,7 +341,7 @@ impl Headline {
             (Some(downtime), _) if ends_with_election(run, downtime.span) => {
                 Headline::without_leader(downtime)
             }
-            (Some(downtime), _) => Headline::NoProgress(Gaps::of(&[downtime.span])),
+            (Some(downtime), _) => Headline::NoProgress(IntervalSummary::of(&[downtime.span])),
             (None, [_, .., (_, successor)]) => Headline::LeaderChanges(*successor),
             (None, [(_, leader)]) => Headline::LeaderRemains(*leader),
             (None, []) => Headline::NothingLost,

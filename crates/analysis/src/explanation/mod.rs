@@ -21,7 +21,7 @@ pub use chain::Chain;
 pub use downtime::{DowntimeCause, late_candidate};
 pub use episode::{Episodes, NumberedStep, StepContent};
 pub use harmless::{HarmlessFault, HarmlessReason};
-pub use headline::{Gaps, Headline, LeaderCondition};
+pub use headline::{Headline, IntervalSummary, LeaderCondition};
 use locksim_model::engine::StepBudget;
 use locksim_model::{OutcomeClass, Property, WorkloadKind};
 pub use notes::{DowntimeNote, Note, RetryOutcome, StepdownEffect};

@@ -26,7 +26,7 @@ pub struct Step {
 pub enum StepKind {
     /// A fault that is not tied to a holder.
     Fault(ObservedFault),
-    /// A further fault of an episode, and what it does, unless that goes without saying.
+    /// A further fault of an episode, and what it does, unless that is obvious.
     Complication(ObservedFault, Option<FaultRole>),
     /// What happened to the holder.
     Disruption(ClientId, LockHazard),
@@ -57,7 +57,7 @@ pub struct NewProcess {
     pub start: ProcessStart,
     /// Whether its predecessor is killed while its shutdown still waits for a write.
     pub kills_writer: bool,
-    /// Whether the step leaves out what a new process lacks, because another says that or has no room.
+    /// Whether the step leaves out what a new process lacks, for lack of room.
     pub is_brief: bool,
 }
 
@@ -83,6 +83,8 @@ pub enum FaultRole {
     BlocksRelease(ClientId),
     /// It ends a process that is still trying to release its lock.
     EndsRelease,
+    /// It replaces a holder by a process that inherits the lock.
+    HandsLockOn,
     /// It replaces a process that has been timing the lease of another.
     ResetsTimer,
     /// It takes one server from the majority of this holder.
@@ -95,6 +97,8 @@ pub enum FaultRole {
     BlocksWaiter(ClientId),
     /// It keeps its client from running this job.
     MissesJob(Period),
+    /// The run has a more severe outcome without it.
+    PreventsWorse,
     /// It stops a holder before its lock ends.
     StallsHolder,
     /// It stops a leader that keeps its lock.
@@ -496,6 +500,8 @@ pub enum TakeoverDelay {
     SuspendedLease,
     /// The waiter's library first asks the old leader for its state, for this long.
     PredecessorCheck(Duration),
+    /// No client wants the lock until this one restarts.
+    NoCandidate,
     /// The waiter notices only when it next polls.
     Polling,
     /// The waiter sleeps until the lease that it last saw would expire, because no message about a
@@ -591,6 +597,8 @@ pub enum NearMissReason {
     LockDelay,
     /// It arrives while a server is down, and before anyone else has acquired the lock.
     ServerDown,
+    /// It replaces only the same update, which another process of its client has made.
+    SameUpdate,
     /// It arrives when no other client wants the lock.
     NoContender,
     /// It arrives within its lease, which a server that has lost the lock waits out.
@@ -642,6 +650,7 @@ impl NearMissReason {
             | NearMissReason::RecordedJob => false,
             NearMissReason::ServerDown
             | NearMissReason::NoContender
+            | NearMissReason::SameUpdate
             | NearMissReason::AlreadySkipped(_)
             | NearMissReason::BeforeRead(_)
             | NearMissReason::NoConflict => true,
@@ -675,6 +684,18 @@ impl Step {
             }
             _ => None,
         }
+    }
+
+    /// Returns whether the step names a fault that only keeps another client from its episode's lock.
+    pub(super) fn is_borrowed(&self) -> bool {
+        use FaultRole::{BlocksWaiter, DelaysHandover, MissesJob, ResetsTimer};
+        matches!(
+            self.kind,
+            StepKind::Complication(
+                _,
+                Some(BlocksWaiter(_) | DelaysHandover | MissesJob(_) | ResetsTimer)
+            )
+        )
     }
 
     /// Returns whether both steps answer the same question about the same event.

@@ -7,7 +7,7 @@ use locksim_params::schema::{self, Key};
 use super::chain::Chain;
 use super::downtime::DowntimeCause;
 use super::episode::Episodes;
-use super::headline::{Gaps, Headline};
+use super::headline::{Headline, IntervalSummary};
 use super::notes::Note;
 use super::step::{
     Ending, ExpiryCause, ExpiryTimer, LockEnd, LockHazard, NearMissReason, Protection, Rival,
@@ -23,8 +23,6 @@ pub(super) enum Topic {
     Setting(&'static Key),
     /// The mechanism by which a lease expires.
     Expiry(ExpiryCause),
-    /// What a new process lacks after a restart.
-    NewProcess,
     /// An assumption.
     Assumption(Assumption),
     /// That a property is violated.
@@ -53,11 +51,16 @@ pub(super) fn remove_repeats(
     episodes: &mut Episodes,
     notes: &mut Vec<Note>,
 ) {
+    let steps_down = |kind: &StepKind| matches!(kind, StepKind::Ending(_, Ending::Abort { .. }));
+    if episodes.others.iter().any(|chain| chain.has(steps_down)) {
+        stated.push(Topic::Violation(Property::Stepdown));
+    }
+
     let mut chains: Vec<&mut Chain> = episodes.others.iter_mut().collect();
     chains.push(&mut episodes.worst);
     chains.compact_sort_by_key(|chain| chain.first_event());
     for chain in chains {
-        for step in chain.steps.iter_mut().chain(&mut chain.complications) {
+        for step in &mut chain.steps {
             let topics = step.topics(chain.tenure);
             step.remove(&stated, chain.tenure);
             stated.extend(topics);
@@ -164,7 +167,7 @@ impl Headline {
     /// Returns what the headline states. The longest downtime follows the tenure `before_downtime`.
     pub(super) fn topics(&self, before_downtime: Option<usize>) -> Vec<Topic> {
         match self {
-            Headline::NoLeader(Gaps { count: 1, .. })
+            Headline::NoLeader(IntervalSummary { count: 1, .. })
             | Headline::LateCandidate(..)
             | Headline::NoProgress(_) => vec![Topic::Downtime(before_downtime)],
             Headline::GivesUp { late_writer: Some(_), .. } => {
@@ -190,9 +193,6 @@ impl Step {
                 _,
                 Rival::Takeover(Takeover { leaderless, .. }) | Rival::LeadsAgain { leaderless },
             ) if stated.contains(&Topic::Downtime(tenure)) => *leaderless = None,
-            StepKind::Restart(_, process) => {
-                process.is_brief |= stated.contains(&Topic::NewProcess)
-            }
             StepKind::LockEnd(_, end) => {
                 if let Some(topic @ Topic::Expiry(cause)) = end.expiry_topic()
                     && stated.contains(&topic)
@@ -209,8 +209,7 @@ impl Step {
         let delay = |cause| Topic::Delay(tenure, cause);
         let mut topics = match &self.kind {
             StepKind::Fault(_) | StepKind::Complication(..) | StepKind::JobMissed(_) => Vec::new(),
-            StepKind::Restart(_, process) if process.is_brief => Vec::new(),
-            StepKind::Restart(..) => vec![Topic::NewProcess],
+            StepKind::Restart(..) => Vec::new(),
             StepKind::Disruption(_, disruption) => disruption.topics(),
             StepKind::LockEnd(_, end) => end.topics(&delay),
             StepKind::LockKept(_, Protection::MinimumHold) => {

@@ -151,6 +151,21 @@ impl Run {
         self.accepted_writes.iter().filter(move |write| self.is_sent_in(&write.sent, attempt))
     }
 
+    /// Returns the attempt by which the tenure at `index` is told, if a client learns of its grant. That
+    /// is the first, unless a process that inherits the lock fails too.
+    pub fn holder_attempt(&self, index: usize) -> Option<&ClientAttempt> {
+        let holders = || self.attempts().filter(move |attempt| attempt.tenure == Some(index));
+        let is_failed_heir = |attempt: &&ClientAttempt| {
+            attempt.restarted_at.is_some()
+                && (attempt.exited_at().or(attempt.lock_lost_at).is_some()
+                    || attempt.aborted.is_some()
+                    || attempt.hangs_forever())
+        };
+        let heir =
+            self.tenures[index].inherited_by.and_then(|_| holders().filter(is_failed_heir).last());
+        heir.or_else(|| holders().next())
+    }
+
     /// Returns the attempt during which a client's event occurs.
     pub fn attempt_of(&self, event: usize) -> &ClientAttempt {
         let event = &self.trace.events[event];

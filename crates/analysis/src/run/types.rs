@@ -296,6 +296,16 @@ impl ClientAttempt {
         (event.client(), event.attempt) == (Some(self.id), Some(self.number))
     }
 
+    /// Returns when the client crashed or was shut down during this attempt.
+    pub fn exited_at(&self) -> Option<Time> {
+        self.shut_down_at.or(self.crashed_at)
+    }
+
+    /// Returns whether the client's work hangs until the run ends.
+    pub(crate) fn hangs_forever(&self) -> bool {
+        self.hangs.last().is_some_and(|hang| hang.to == NEVER)
+    }
+
     /// Returns whether any fault affected this attempt.
     pub fn has_faults(&self) -> bool {
         let interval_faults = self.pauses.len() + self.hangs.len() + self.partitions.len();

@@ -39,7 +39,10 @@ fn describes(run: &Run, step: &Step) -> bool {
         (run.trace.events[step.event], &step.kind, run.setup().profile().has_lease());
     let (kind, is_by) = (event.kind, |client| event.client() == Some(client));
     match *step {
-        StepKind::Restart(client, _) => is_by(client) && kind == E::Restarted,
+        StepKind::Restart(client, process) => {
+            is_by(client)
+                && (kind == E::Restarted || process.is_brief && is_start_of(process.exit, kind))
+        }
         StepKind::JobMissed(job) => run.jobs.iter().any(|own| own.period == job && own.is_missed),
         StepKind::Fault(observed)
         | StepKind::Complication(observed, _)

@@ -517,7 +517,7 @@ claims! {
     S::Rival(_, Rival::Takeover(Takeover { delay: Some(TakeoverDelay::SuspendedLease), .. })) => [
         with(on_redis, is_lost).only(|run| run.params().pause > seconds(5)),
     ],
-    S::Rival(_, Rival::Takeover(Takeover { delay: None, .. })) => [
+    S::Rival(_, Rival::Takeover(Takeover { delay: None | Some(TakeoverDelay::NoCandidate), .. })) => [
         inherent("any client can acquire a free lock"),
     ],
     S::Rival(_, Rival::LeadsAgain { .. }) => [
@@ -581,6 +581,7 @@ claims! {
     S::Ending(_, Ending::Reacquires(_) | Ending::HarmlessWrite(_,
         NearMissReason::ServerDown
         | NearMissReason::NoContender
+        | NearMissReason::SameUpdate
         | NearMissReason::AlreadySkipped(_)
         | NearMissReason::BeforeRead(_)
         | NearMissReason::NoConflict

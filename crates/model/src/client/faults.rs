@@ -157,6 +157,7 @@ impl Client {
     fn crash(&mut self, downtime: Option<Duration>, context: &mut Context) {
         if !self.has_exited() {
             context.emit(Node::Client(self.id), EventKind::Crashed);
+            self.cancel_restart(context);
             self.schedule_restart(FaultKind::Crash, downtime, context);
             self.exit(context);
         }
@@ -201,7 +202,7 @@ impl Client {
         lease_clock: LeaseClock,
         context: &mut Context,
     ) -> Option<ClientClock> {
-        if self.has_exited() {
+        if self.has_exited() && !self.fault_state.awaits_restart {
             return None;
         }
         context.emit(Node::Client(self.id), EventKind::ClientClockChanged { direction, by, rate });

@@ -29,6 +29,14 @@ impl Client {
         context.event_queue.schedule(at, ScheduledEvent::FaultEnds(kind, Target::Client(self.id)));
     }
 
+    /// Cancels the restart that a shutdown has scheduled, because a crash overtakes that shutdown.
+    pub(super) fn cancel_restart(&mut self, context: &mut Context) {
+        if std::mem::take(&mut self.fault_state.awaits_restart) {
+            let end = ScheduledEvent::FaultEnds(FaultKind::Shutdown, Target::Client(self.id));
+            context.event_queue.cancel(|event| *event == end);
+        }
+    }
+
     /// Starts a new process. Only what belongs to the host remains: its clock, its job schedule and
     /// the connections that its kernel is still closing.
     pub fn restart(&mut self, context: &mut Context) {

@@ -98,7 +98,11 @@ impl Client {
     /// Makes a new process wait until its job is next due. It knows of no overdue run, and a fixed
     /// delay counts from now unless the next run was already planned.
     pub(super) fn restart_scheduler(&mut self, context: &mut Context) {
-        let is_own_timer = |event: &ScheduledEvent| matches!(event, ScheduledEvent::ClientTimer(client, Timer::JobDue(_)) if *client == self.id);
+        let id = self.id;
+        let is_own_timer = |event: &ScheduledEvent| match *event {
+            ScheduledEvent::ClientTimer(client, Timer::JobDue(_)) => client == id,
+            _ => false,
+        };
         let next_due = self.scheduler.next_due;
         self.scheduler = Scheduler { next_due, ..Scheduler::default() };
         if next_due.is_none() && context.event_queue.first_time_of(is_own_timer).is_none() {

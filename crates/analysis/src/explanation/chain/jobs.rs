@@ -93,11 +93,16 @@ impl ChainBuilder<'_> {
     /// Returns the chain for a missed job that no client starts. Its faults are complications.
     pub fn unstarted_job_chain(&self, job: &ScheduledJob) -> Option<Chain> {
         let run = self.run;
-        if !job.is_missed || run.is_job_started(job.period) {
+        if run.is_job_started(job.period) {
             return None;
         }
-        let skip = rival::skip(run, 0, Missed::One, |period| period == job.period)?;
-        Some(Chain::new([Some(skip)], None))
+
+        // A client that is down skips nothing.
+        let event =
+            run.next_event(0, |event| event.kind == EventKind::PeriodBegan { period: job.period })?;
+        let skip = rival::skip(run, event, Missed::One, |period| period == job.period);
+        let missed = skip.unwrap_or(Step { event, kind: StepKind::JobMissed(job.period) });
+        Some(Chain::new([Some(missed)], None))
     }
 
     /// Returns the skip that stands for a whole streak of missed jobs.

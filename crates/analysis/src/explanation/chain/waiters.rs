@@ -1,7 +1,7 @@
 //! The chains for clients that never get to do their work: they give up, exit, or wait forever.
 
+use locksim_model::EventKind;
 use locksim_model::causes::ObservedFault;
-use locksim_model::{EventKind, FaultKind};
 
 use super::{Chain, ChainBuilder, fault_step};
 use crate::diagnosis::Cause;
@@ -26,7 +26,7 @@ impl ChainBuilder<'_> {
         let last_attempts = run.setup().client_ids().map(|client| run.attempt_at(client, NEVER));
         last_attempts.filter(is_costly).filter_map(|attempt| {
             let exit = self.faults.iter().find(|observed| {
-                matches!(observed.fault.kind, FaultKind::Crash | FaultKind::Shutdown)
+                observed.fault.kind.ends_process()
                     && attempt.includes(&run.trace.events[observed.event])
             });
             let exit = exit.map(|exit| Step {

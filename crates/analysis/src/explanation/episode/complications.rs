@@ -2,20 +2,22 @@
 //! records: that they stop a client, block a message or end the lock.
 
 use locksim_model::activity::{Activity, Blocker};
-use locksim_model::causes::{FaultId, LeasePeriod};
+use locksim_model::causes::{FaultId, LeasePeriod, ObservedFault};
 use locksim_model::event::{LockEndReason, MessageTopic};
-use locksim_model::{ClientId, EventKind, Interval, RenewalPolicy, Time};
+use locksim_model::{ClientId, Duration, EventKind, Interval, RenewalPolicy, Time};
 
 use super::{has_gone_wrong, restart};
 use crate::assumption::hides_server;
 use crate::explanation::chain::{Chain, ChainBuilder};
 use crate::explanation::ending;
 use crate::explanation::holder::Holder;
-use crate::explanation::step::{Ending, FaultRole, LockHazard, Rival, StepKind};
+use crate::explanation::step::{
+    Ending, ExpiryCause, FaultRole, LockEnd, LockHazard, Rival, StepKind,
+};
 use crate::run::{NEVER, Run};
 
-/// The faults of an episode, each with its role if that does not go without saying.
-struct Findings<'a> {
+/// The faults of an episode, each with its role unless that is obvious.
+struct EpisodeFaults<'a> {
     run: &'a Run,
     list: Vec<(FaultId, Option<FaultRole>)>,
 }
@@ -24,14 +26,12 @@ impl ChainBuilder<'_> {
     /// Adds each fault to `chain` that belongs to it, and that none of its steps names.
     pub(super) fn add_complications(&self, chain: &mut Chain) {
         let run = self.run;
-        let mut findings = Findings { run, list: Vec::new() };
+        let mut faults = EpisodeFaults { run, list: Vec::new() };
         if let Some(index) = chain.tenure {
             let holder = self.holder(index);
-            if let Some(exit) =
-                self.run.chosen_faults().find(|fault| Some(*fault) == holder.halting_fault())
-                && !chain.names(exit)
-            {
-                chain.complications.extend(ending::late_exit(&holder).or(holder.halt()));
+            let is_chosen = run.chosen_faults().next().is_some();
+            if is_chosen && holder.halting_fault().is_some_and(|halt| !chain.names(halt)) {
+                chain.complications.extend(ending::late_exit(&holder).or_else(|| holder.halt()));
             }
             // The time without a leader counts from when the last one steps down.
             let stops = |kind: &StepKind| {
@@ -43,15 +43,15 @@ impl ChainBuilder<'_> {
             if run.has_several_faults() && run.workload().is_leader() && !chain.has(stops) {
                 chain.complications.extend(ending::abort(run, holder.attempt));
             }
-            findings.add_lock_faults(&holder);
-            findings.add_server_faults(&holder);
-            findings.add_holder_faults(&holder);
+            faults.add_lock_faults(&holder);
+            faults.add_server_faults(&holder);
+            faults.add_holder_faults(&holder);
         }
         for step in &chain.steps {
-            findings.add_step_faults(step.event, &step.kind, chain.tenure);
+            faults.add_step_faults(step.event, &step.kind, chain.tenure);
         }
 
-        for (id, role) in findings.list {
+        for (id, role) in faults.list {
             let Some(fault) = self.run.chosen_faults().find(|fault| fault.id == id) else {
                 continue;
             };
@@ -71,7 +71,7 @@ impl ChainBuilder<'_> {
     }
 }
 
-impl Findings<'_> {
+impl EpisodeFaults<'_> {
     /// Adds the faults that end the lock, or keep the holder's renewals or release from the service.
     fn add_lock_faults(&mut self, holder: &Holder) {
         let Holder { client, tenure, attempt, .. } = *holder;
@@ -85,7 +85,11 @@ impl Findings<'_> {
             _ => None,
         };
         let confirmed_at = attempt.renewals.last().copied().unwrap_or(tenure.span.from);
-        let since = period.map(|period| period.lease.from).or(stopped_at.and(Some(confirmed_at)));
+        let since = match period {
+            Some(period) => Some(period.lease.from),
+            None if stopped_at.is_some() => Some(confirmed_at),
+            None => None,
+        };
 
         let mut add_streaks = |topic, since: Time, role| {
             let streaks = self.run.failed_messages(attempt, topic).filter(|streak| {
@@ -100,14 +104,8 @@ impl Findings<'_> {
         }
         add_streaks(MessageTopic::Release, tenure.span.from, FaultRole::BlocksRelease(client));
 
-        if let Some(exit) = holder.exit()
-            && causes
-                .activity_before(client, exit.span.from)
-                .is_some_and(|own| own.activity == Activity::Releasing)
-            && tenure.end_reason != Some(LockEndReason::Released)
-            && tenure.end.is_some()
-        {
-            self.list.push((exit.id, Some(FaultRole::EndsRelease)));
+        for exit in causes.effects().filter(|observed| observed.fault.kind.ends_process()) {
+            self.add_exit(holder, exit);
         }
 
         if let Some(end) = tenure.end
@@ -127,6 +125,27 @@ impl Findings<'_> {
             }
             self.list.extend(end.fault.map(|fault| (fault.id(), None)));
         }
+    }
+
+    /// Adds `exit` if it ends a process that has the lock of `holder`, at a time when that matters.
+    fn add_exit(&mut self, holder: &Holder, exit: &ObservedFault) {
+        let Holder { run, client, tenure, attempt, .. } = *holder;
+        let event = &run.trace.events[exit.event];
+        let is_own = event.client() == Some(client) && tenure.belongs_to(event.process_of(client));
+        if !is_own || !(tenure.span.from..=tenure.span.to).contains(&event.at) {
+            return;
+        }
+
+        let last_activity =
+            run.trace.causes.activity_before(client, event.at).map(|last| last.activity);
+        let is_lost = tenure.end_reason.is_some_and(|reason| reason != LockEndReason::Released);
+        let role = match last_activity {
+            _ if event.generation < attempt.generation => Some(FaultRole::HandsLockOn),
+            Some(Activity::Releasing) if is_lost => Some(FaultRole::EndsRelease),
+            Some(Activity::Hung | Activity::Writing) if has_gone_wrong(run, holder.index) => None,
+            _ => return,
+        };
+        self.list.push((exit.id, role));
     }
 
     /// Adds the faults of single servers, if together they cost the holder its majority.
@@ -173,24 +192,24 @@ impl Findings<'_> {
         let is_overrun = run.setup().clients[client].renewal == RenewalPolicy::Never
             && run.setup().profile().expires()
             && (attempt.lease_expired_at).is_some_and(|at| at <= attempt.hold_ended_at);
-        let stopped_at = lost_at.min(attempt.crashed_at.unwrap_or(NEVER));
+        let stopped_at = lost_at.min(attempt.exited_at().unwrap_or(NEVER));
         let from = if is_overrun { tenure.span.from } else { stopped_at };
         let arrivals = holder.sent_writes().filter_map(|write| write.arrival);
         let last_write = arrivals.max().map_or(Time::ZERO, |event| run.trace.events[event].at);
         let to = attempt.lock_lost_at.map_or(last_write.max(lost_at), |_| NEVER);
-        let stalls = run.trace.causes.activities[client.index()].iter().filter(|own| {
-            let is_stall = !matches!(own.activity, Activity::Waiting(_) | Activity::Dead);
+        let stalls = run.trace.causes.activities[client.index()].iter().filter(|activity| {
+            let is_stall = !matches!(activity.activity, Activity::Waiting(_) | Activity::Dead);
             // Once its only write is on its way, it does not matter whether the client runs.
-            let is_needed = own.span.from < attempt.hold_ended_at
+            let is_needed = activity.span.from < attempt.hold_ended_at
                 && (run.workload().is_leader()
-                    || Some(own.span.from) < attempt.write_sent_at.or(Some(NEVER)));
-            is_stall && is_needed && from <= own.span.to && own.span.from <= to
+                    || attempt.write_sent_at.is_none_or(|sent| activity.span.from < sent));
+            is_stall && is_needed && from <= activity.span.to && activity.span.from <= to
         });
-        self.list.extend(stalls.filter_map(|own| {
-            let is_held = tenure.span.contains(own.span.from);
-            let is_process = matches!(own.activity, Activity::Paused | Activity::Hung);
+        self.list.extend(stalls.filter_map(|activity| {
+            let is_held = tenure.span.contains(activity.span.from);
+            let is_process = matches!(activity.activity, Activity::Paused | Activity::Hung);
             Some((
-                own.fault?,
+                activity.fault?,
                 if is_held && is_process { Some(FaultRole::StallsHolder) } else { None },
             ))
         }));
@@ -222,28 +241,37 @@ impl Findings<'_> {
                     .trace
                     .causes
                     .activities_in(client, Interval { from: from.min(ended_at), to });
-                self.list.extend(waits.filter_map(|own| {
+                self.list.extend(waits.filter_map(|activity| {
                     // A client that is paused outside a wait has not asked for the lock yet.
-                    let is_waiting = own.activity != Activity::Paused;
+                    let is_waiting = activity.activity != Activity::Paused;
                     Some((
-                        own.fault?,
+                        activity.fault?,
                         if is_waiting { Some(FaultRole::DelaysHandover) } else { None },
                     ))
                 }));
+            }
+            // The step says that the lease expires during the outage.
+            StepKind::LockEnd(_, LockEnd::Expired { cause: ExpiryCause::ReleaseLost(_), .. }) => {
+                let outage = tenure.and_then(|index| run.tenures[index].end?.outage);
+                self.list.extend(outage.map(|id| (id, None)));
             }
             StepKind::Rival(_, Rival::Skips { period, .. }) | StepKind::JobMissed(period) => {
                 let job = run.jobs.iter().find(|job| job.period == period && job.is_missed);
                 if let Some(job) = job
                     && !run.is_job_started(period)
                 {
-                    let to = at.max(job.due + run.setup().last_start().since(Time::ZERO));
+                    // The span includes the instant at which the last timer fires.
+                    let last_timer = job.due + run.setup().last_start().since(Time::ZERO);
+                    let to = at.max(last_timer + Duration::from_micros(1));
                     for client in run.setup().client_ids() {
                         let span = Interval { from: job.due, to };
-                        let stops = run.trace.causes.activities_in(client, span).filter(|own| {
-                            matches!(own.activity, Activity::Dead | Activity::Paused)
-                        });
+                        let stops =
+                            run.trace.causes.activities_in(client, span).filter(|activity| {
+                                matches!(activity.activity, Activity::Dead | Activity::Paused)
+                            });
                         let role = Some(FaultRole::MissesJob(period));
-                        self.list.extend(stops.filter_map(|own| Some((own.fault?, role))));
+                        self.list
+                            .extend(stops.filter_map(|activity| Some((activity.fault?, role))));
                         self.add_obstacles(client, span);
                     }
                 }
@@ -262,7 +290,7 @@ impl Findings<'_> {
             {
                 let span = Interval { from: writer.acquired_at.unwrap_or(at), to: at };
                 let stalls = run.trace.causes.activities_in(client, span);
-                let faults = stalls.filter_map(|own| own.fault).chain(write.fault);
+                let faults = stalls.filter_map(|activity| activity.fault).chain(write.fault);
                 self.list.extend(faults.map(|id| (id, None)));
             }
             _ => {}
@@ -288,14 +316,14 @@ impl Findings<'_> {
 
     /// Adds the faults that keep `client` from the lock during `span`.
     fn add_obstacles(&mut self, client: ClientId, span: Interval) {
-        for own in self.run.trace.causes.activities_in(client, span) {
-            let role = match own.activity {
+        for activity in self.run.trace.causes.activities_in(client, span) {
+            let role = match activity.activity {
                 Activity::Waiting(Blocker::Outage | Blocker::OwnFault) => {
                     Some(FaultRole::BlocksWaiter(client))
                 }
                 _ => None,
             };
-            self.list.extend(own.fault.map(|id| (id, role)));
+            self.list.extend(activity.fault.map(|id| (id, role)));
         }
     }
 }

@@ -7,12 +7,19 @@ use crate::explanation::chain::Chain;
 use crate::explanation::downtime::MIN_REPORTED_DELAY;
 use crate::explanation::holder::Holder;
 use crate::explanation::step::{NewProcess, ProcessStart, Step, StepKind};
+use crate::run::Run;
 
-/// Returns the step for the restart of `holder`, if `chain` names its exit and does not already say
-/// all that there is to say about that restart.
+/// Returns the step for the restart of `holder`, unless `chain` leaves out its exit, or the sentence
+/// about that exit already covers the restart.
 pub(super) fn new_process(holder: &Holder, chain: &Chain) -> Option<Step> {
     let Holder { run, client, tenure, .. } = *holder;
-    let exit = holder.halting_fault().filter(|exit| exit.fault.restarts_client())?;
+    let first = holder.halting_fault()?;
+    // A crash can follow a hang, or overtake a shutdown.
+    let exit = run.trace.causes.faults.iter().rfind(|exit| {
+        exit.fault.kind.ends_process()
+            && first.event <= exit.event
+            && holder.attempt.includes(&run.trace.events[exit.event])
+    })?;
     let event = exit.end_event?;
     let at = exit.span.to;
 
@@ -49,4 +56,20 @@ pub(super) fn new_process(holder: &Holder, chain: &Chain) -> Option<Step> {
         is_brief: false,
     };
     Some(Step { event, kind: StepKind::Restart(client, process) })
+}
+
+/// Shortens the restart in a chain that has a single step. Unless it concerns the old lock, it moves to
+/// the exit, so that the step does not run ahead of those after it.
+pub(super) fn shorten(chain: &mut Chain, run: &Run) {
+    for Step { event, kind } in &mut chain.complications {
+        let StepKind::Restart(_, process) = kind else { continue };
+        process.is_brief = true;
+        let mut exits = run.trace.causes.effects().filter(|exit| exit.fault.kind == process.exit);
+        if matches!(process.start, ProcessStart::RequestsLock | ProcessStart::Idles)
+            && !process.kills_writer
+            && let Some(exit) = exits.find(|exit| exit.end_event == Some(*event))
+        {
+            *event = exit.event;
+        }
+    }
 }

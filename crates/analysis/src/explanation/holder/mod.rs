@@ -49,8 +49,7 @@ impl<'a> Holder<'a> {
         let tenure = &run.tenures[index];
         let client = tenure.client;
         let attempt = run
-            .attempts()
-            .find(|attempt| attempt.tenure == Some(index))
+            .holder_attempt(index)
             .or_else(|| {
                 // The client may have restarted since the request that the service grants.
                 let own = run.attempts().filter(|attempt| tenure.belongs_to(attempt.process()));
@@ -150,10 +149,9 @@ impl<'a> Holder<'a> {
     /// Returns the crash, shutdown or permanent hang that ends the holder's attempt.
     pub fn halting_fault(&self) -> Option<&'a ObservedFault> {
         self.run.trace.causes.faults.iter().find(|observed| {
-            let is_final = match observed.fault.kind {
-                FaultKind::Crash | FaultKind::Shutdown => true,
-                kind => kind == FaultKind::Hang && observed.span.to == NEVER,
-            };
+            let kind = observed.fault.kind;
+            let is_final =
+                kind.ends_process() || (kind == FaultKind::Hang && observed.span.to == NEVER);
             is_final
                 && self.attempt.includes(&self.run.trace.events[observed.event])
                 && observed.span.from <= self.attempt.hold_ended_at
@@ -175,7 +173,10 @@ impl<'a> Holder<'a> {
 
     /// Returns whether a later attempt of the holder continues the same tenure.
     pub fn is_reused(&self) -> bool {
-        self.run.attempts().filter(|attempt| attempt.tenure == Some(self.index)).count() > 1
+        let is_reuse = |attempt: &&ClientAttempt| {
+            (attempt.tenure, attempt.generation) == (Some(self.index), self.attempt.generation)
+        };
+        self.run.attempts().filter(is_reuse).count() > 1
     }
 
     /// Returns the step in which the holder starts its job.
@@ -232,7 +233,7 @@ impl<'a> Holder<'a> {
     /// Returns the crash or shutdown of the holder, if that happens before its tenure ends.
     pub fn exit(&self) -> Option<&ObservedFault> {
         self.faults.iter().find(|observed| {
-            [FaultKind::Crash, FaultKind::Shutdown].contains(&observed.fault.kind)
+            observed.fault.kind.ends_process()
                 && self.attempt.includes(&self.run.trace.events[observed.event])
         })
     }

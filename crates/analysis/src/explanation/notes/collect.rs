@@ -257,7 +257,7 @@ impl Notes<'_> {
     fn lack_of_clients(&self) -> Option<Note> {
         let run = self.run;
         let mut remaining = (run.setup().client_ids().map(|id| run.attempt_at(id, NEVER)))
-            .filter(|attempt| attempt.crashed_at.or(attempt.shut_down_at).is_none())
+            .filter(|attempt| attempt.exited_at().is_none())
             .peekable();
         if remaining.peek().is_none() {
             let is_news = run.is_recurring() && self.run.has_several_faults();

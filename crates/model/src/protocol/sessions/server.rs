@@ -229,12 +229,9 @@ impl SessionService {
         }
     }
 
-    /// Revokes the sessions of a client, including those that its earlier processes have left behind.
+    /// Revokes one session of a client: that which holds the lock, or else its first in the queue.
     pub fn revoke(&mut self, client: ClientId, context: &mut Context) {
-        // The last goes first, so that the lock does not pass from one of them to the next.
-        while let Some(session) =
-            self.queue.iter().rfind(|session| session.process.client == client)
-        {
+        if let Some(session) = self.queue.iter().find(|session| session.process.client == client) {
             self.remove_session(session.process, LockEndReason::Revoked, context);
         }
     }

@@ -6,7 +6,8 @@ use locksim_analysis::explanation::{
 };
 use locksim_model::causes::ObservedFault;
 use locksim_model::{
-    ClientId, Duration, Fault, FaultKind, RenewalPolicy, Route, Start, Target, WorkloadKind,
+    ClientId, Duration, Fault, FaultKind, RenewalPolicy, Route, RunEndReason, Start, Target, Time,
+    WorkloadKind,
 };
 
 use super::{VerdictWriter, sentence};
@@ -32,13 +33,15 @@ impl VerdictWriter<'_> {
             Some(FaultRole::BlocksRenewal(holder)) => holds_up(holder, "check of the lock"),
             Some(FaultRole::BlocksRelease(holder)) => holds_up(holder, "release"),
             Some(FaultRole::EndsRelease) => ", so it stops trying to release the lock".into(),
+            Some(FaultRole::HandsLockOn) => ". Its new process inherits the lock".into(),
+            Some(FaultRole::PreventsWorse) => ", without which the run would end worse".into(),
             Some(FaultRole::ResetsTimer) => ", so it has to time the whole lease anew".into(),
             Some(FaultRole::CostsServer(holder)) => {
                 format!(", which costs {holder} one server of its majority")
             }
             Some(FaultRole::ProlongsLock) => ", which postpones the expiry of the lease".into(),
             Some(FaultRole::DelaysHandover) => ", which delays the handover of the lock".into(),
-            Some(FaultRole::BlocksWaiter(waiter)) => holds_up(waiter, "request for the lock"),
+            Some(FaultRole::BlocksWaiter(waiter)) => format!(", while {waiter} waits for the lock"),
             Some(FaultRole::MissesJob(job)) => format!(", so it cannot start job {job} in time"),
             Some(FaultRole::StallsHolder) if is_repeat => String::new(),
             Some(FaultRole::StallsHolder) => " while it holds the lock".into(),
@@ -73,7 +76,11 @@ impl VerdictWriter<'_> {
             (ProcessStart::WaitsForOldLock, _) if process.is_brief => {
                 return format!("{restarts}, and waits for its own old lock");
             }
-            _ if process.is_brief => return restarts,
+            _ if process.is_brief && process.kills_writer => return restarts,
+            (ProcessStart::RequestsLock, WorkloadKind::Update) if process.is_brief => {
+                return format!("it is down for {downtime}, and then starts its update again");
+            }
+            _ if process.is_brief => return format!("it is down for {downtime}"),
             (_, WorkloadKind::Cron) => "does not resume the job",
             (ProcessStart::Idles, _) => "has nothing left to do",
             (_, WorkloadKind::Update) => "has no copy of the file, so it starts the update again",
@@ -96,9 +103,16 @@ impl VerdictWriter<'_> {
     /// Returns the note that lists the harmless faults, each with its reason.
     pub(super) fn harmless_faults(&self, faults: &[HarmlessFault]) -> String {
         let mut text = match faults.len() {
-            1 => "one fault is harmless.".into(),
-            count => format!("{} faults are harmless.", spell_number(count)),
+            1 => "one fault is harmless".into(),
+            count => format!("{} faults are harmless", spell_number(count)),
         };
+        if self.run.trace.outcome.ending == RunEndReason::Truncated {
+            text += " as far as the run goes";
+        } else if faults.iter().any(|fault| matches!(fault, HarmlessFault::Shifts(..))) {
+            text += if faults.len() == 1 { " in itself" } else { " in themselves" };
+        }
+        text += ".";
+
         // Faults with the same reason share a sentence.
         let mut groups: Vec<(Vec<String>, String)> = Vec::new();
         for fault in faults {
@@ -124,9 +138,23 @@ impl VerdictWriter<'_> {
                 self.observed_fault(&observed),
                 format!(", but {}", self.reason(&observed, reason)),
             ),
+            HarmlessFault::Shifts(observed, reason) => {
+                let (subject, reason) =
+                    self.harmless_fault(&HarmlessFault::Survived(observed, reason));
+                (
+                    subject,
+                    reason
+                        + ". It matters only for its timing, which decides what the other faults hit",
+                )
+            }
             HarmlessFault::Inactive(fault, exited) => {
+                let at = if let Start::At(at) = fault.start { at } else { Time::ZERO };
                 let reason = match (exited, fault.target) {
                     _ if fault.extent.amount() == Some(Duration::ZERO) => String::new(),
+                    (Some(client), _) if self.run.attempt_at(client, at).exited_at().is_none() => {
+                        format!(", because {client} has already finished")
+                    }
+                    (None, _) if at > self.run.trace.end => ", because the run ends sooner".into(),
                     (Some(client), _) => format!(", because {client} is not running then"),
                     (None, Target::Message(..)) => ", because no such message follows".into(),
                     (None, _) => String::new(),
@@ -200,6 +228,7 @@ fn event_noun(kind: FaultKind) -> &'static str {
         FaultKind::Shutdown => "shutdown",
         FaultKind::MessageLoss => "loss",
         FaultKind::ClockJump | FaultKind::ClockRollback => "clock change",
+        FaultKind::SplitBrain => "stay on the old primary",
         FaultKind::Revoke => "revocation",
         FaultKind::ReleaseFailure => "failing release",
         kind => fault_noun(kind),

@@ -4,7 +4,7 @@ use std::ops::RangeInclusive;
 
 use locksim_analysis::assumption::Assumption;
 use locksim_analysis::explanation::{
-    Explanation, Gaps, Headline, LeaderCondition, Note, StepKind, Tone,
+    Explanation, Headline, IntervalSummary, LeaderCondition, Note, StepKind, Tone,
 };
 use locksim_model::event::Period;
 use locksim_model::{ClientId, Duration, WorkloadKind};
@@ -107,7 +107,7 @@ impl VerdictWriter<'_> {
             }
             Headline::WorkOverlaps(overlaps) => {
                 let subject = if workload.is_scheduled() { "Jobs" } else { "Leaders" };
-                format!("{subject} overlap {}", describe_gaps(*overlaps))
+                format!("{subject} overlap {}", describe_intervals(*overlaps))
             }
             Headline::WorkOverlap(overlap) => {
                 let subject = if workload.is_scheduled() {
@@ -171,12 +171,12 @@ impl VerdictWriter<'_> {
                 };
                 format!("{} down {when}", clients_do(clients, "step"))
             }
-            Headline::NoLeader(gaps) => format!("No leader {}", describe_gaps(*gaps)),
+            Headline::NoLeader(gaps) => format!("No leader {}", describe_intervals(*gaps)),
             Headline::NoLeaderLeft => "No candidate is left to lead".into(),
             Headline::LateCandidate(client, time) => {
                 format!("Client {client} waits for {} without a leader", format_approx(*time))
             }
-            Headline::NoProgress(gaps) => format!("No progress {}", describe_gaps(*gaps)),
+            Headline::NoProgress(gaps) => format!("No progress {}", describe_intervals(*gaps)),
             Headline::LeaderChanges(client) => format!("Client {client} takes over"),
             Headline::LeaderRemains(client) => format!("Client {client} remains leader"),
             Headline::JobsDone => "Each email arrives once".into(),
@@ -198,7 +198,7 @@ impl VerdictWriter<'_> {
 }
 
 /// Returns "for 5 s" or "twice, for 11 s in all".
-fn describe_gaps(Gaps { count, total }: Gaps) -> String {
+fn describe_intervals(IntervalSummary { count, total }: IntervalSummary) -> String {
     let total = format_approx(total);
     match count {
         1 => format!("for {total}"),

@@ -9,7 +9,7 @@ use locksim_model::causes::ObservedFault;
 use locksim_model::protocol::Protocol;
 use locksim_model::protocol::Transport;
 
-use locksim_model::{ClientId, Extent, FaultKind, OutageMode, Target};
+use locksim_model::{ClientId, Duration, EventKind, Extent, Fault, FaultKind, OutageMode, Target};
 
 use super::expiry::lost_release;
 use super::{VerdictWriter, sentence};
@@ -31,6 +31,16 @@ impl VerdictWriter<'_> {
         let sharing = self.run.trace.causes.faults.iter().filter(|other| other.id == observed.id);
         let timed = sharing.filter(|other| other.fault.extent.duration().is_some());
         if timed.count() > 1 && observed.span.to != NEVER { " in all" } else { "" }
+    }
+
+    /// Returns how long a fault lasts. A pause or a hang that a restart cuts short keeps its duration,
+    /// because its process has not lived to see either end.
+    fn duration(&self, observed: &ObservedFault) -> Duration {
+        let is_restart = |end: usize| self.run.trace.events[end].kind == EventKind::Restarted;
+        if observed.end_event.is_some_and(is_restart) && !observed.fault.kind.ends_process() {
+            return observed.fault.duration();
+        }
+        observed.span.duration()
     }
 
     fn effect(&self, observed: &ObservedFault) -> String {
@@ -82,7 +92,7 @@ impl VerdictWriter<'_> {
             }
             (kind, ..) => {
                 if kind != FaultKind::Delay && fault.extent.duration().is_some() {
-                    fault = fault.with_amount(span.duration());
+                    fault = fault.with_amount(self.duration(observed));
                 }
                 fault_clause(&fault, self.setup)
             }
@@ -139,7 +149,12 @@ impl VerdictWriter<'_> {
                     .map(|work| format!(". {holder}’s work takes {}", format_duration(work)));
                 let left = lease_left
                     .map(|left| format!(". Only {} of the lease is left", format_duration(left)));
+                // Beside other restarts, a reader would expect one here too.
+                let is_final = fault.fault.kind.ends_process()
+                    && !fault.fault.restarts_client()
+                    && self.setup.faults.iter().any(Fault::restarts_client);
                 self.fault_of_holder(holder, &fault, progress, stops_renewals)
+                    + if is_final { ". It does not restart" } else { "" }
                     + write
                     + &work.unwrap_or_default()
                     + &left.unwrap_or_default()
@@ -176,7 +191,7 @@ impl VerdictWriter<'_> {
         let fault = self.observed_fault(observed);
         let subject = self.holder_that(holder, progress);
         let duration =
-            nowrap_duration(&format_exact(observed.span.duration())) + self.in_all(observed);
+            nowrap_duration(&format_exact(self.duration(observed))) + self.in_all(observed);
         let renewal = |text: &str| if stops_renewals { text.to_string() } else { String::new() };
         let has_lease = self.setup.profile().has_lease();
         let owes_email = self.run.workload().is_scheduled() && progress != Progress::Wrote;
@@ -309,6 +324,11 @@ impl VerdictWriter<'_> {
             LockEnd::Revoked(_) => {
                 format!("{holder}’s lock is revoked, say by an operator, and nobody tells {holder}")
             }
+            // Another fault can keep the news from the server.
+            LockEnd::ConnectionClosed if self.run.has_several_faults() => format!(
+                "{} lasts only as long as its connection, so {backend} frees it as soon as it sees {holder}’s close",
+                connection.lock
+            ),
             LockEnd::ConnectionClosed => format!(
                 "{holder}’s connection closes. {} lasts only as long as its connection, so {backend} frees it immediately",
                 capitalize(connection.lock)

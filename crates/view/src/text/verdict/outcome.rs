@@ -93,7 +93,7 @@ impl VerdictWriter<'_> {
                 )
             }
             Rival::StopsAtError => {
-                let has_held = self.run.tenures.iter().any(|tenure| tenure.client == client);
+                let has_held = self.acquisitions(client) > 0;
                 let again = if has_held && self.run.has_several_faults() { " again" } else { "" };
                 format!(
                     "a waiter gives up at the first error, so {client} never acquires the lock{again}"
@@ -185,7 +185,9 @@ impl VerdictWriter<'_> {
         let subject = self.waiter(client, takeover);
         let gap = leaderless.map(without_leader);
         let acquires = match servers.as_slice() {
-            [] if client == predecessor => "acquires the lock again".into(),
+            [] if client == predecessor && self.acquisitions(client) > 1 => {
+                "acquires the lock again".into()
+            }
             [] if gap.is_some() => "takes over".into(),
             [] if is_leader => "takes over as leader".into(),
             [] => "acquires the lock".into(),
@@ -237,6 +239,11 @@ impl VerdictWriter<'_> {
             token.unwrap_or_default(),
             gap.unwrap_or_default()
         )
+    }
+
+    fn acquisitions(&self, client: ClientId) -> usize {
+        let attempts = self.run.attempts().filter(|attempt| attempt.id == client);
+        attempts.filter(|attempt| attempt.acquired_at.is_some()).count()
     }
 
     /// Returns the start of a sentence about a client that acquires the lock after a delay.
@@ -310,6 +317,9 @@ impl VerdictWriter<'_> {
                 "{who} first spends {} trying to reach {predecessor}. Then it",
                 format_approx(time)
             ),
+            (Some(TakeoverDelay::NoCandidate), _) => {
+                format!("no candidate is running until {client} restarts. It")
+            }
             (Some(TakeoverDelay::Polling), None) => {
                 format!("{who} polls only {interval}. At its next poll, it")
             }
@@ -512,6 +522,11 @@ impl VerdictWriter<'_> {
             NearMissReason::ServerDown => {
                 format!(
                     "{write}, but {luck}nobody else has acquired it, because a server is still down"
+                )
+            }
+            NearMissReason::SameUpdate => {
+                format!(
+                    "{write}, but {luck}it replaces only the same update from {client}’s other process"
                 )
             }
             NearMissReason::NoContender => format!("{write}, but {luck}nobody else wants it"),

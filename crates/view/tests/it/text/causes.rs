@@ -187,6 +187,7 @@ fn phrases_for_violation(property: Property) -> &'static [&'static str] {
             " up, and",
             "never acquire",
             "never regain",
+            "wait for the lock forever",
             "never use",
             "never runs",
             "No leader can make progress",
@@ -247,7 +248,7 @@ fn every_cause_and_violation_is_in_a_step_or_a_note() {
                     // Without such a setting, a fault with a fixed start merely hits something else.
                     Cause::Setting(_) => {
                         let faults: Vec<_> = explanation.episodes.worst.faults().collect();
-                        shifts_faults(&run, cause, &faults, &StepBudget::unlimited())
+                        shifts_faults(&run, &[cause], &faults, &StepBudget::unlimited())
                     }
                 };
                 assert!(is_named || is_accounted_for, "{query}\n{cause:?}\n{text}");

@@ -1,5 +1,7 @@
 //! Tests that the explanation of a played run tells every fault, in order and with true numbers.
 
+use std::cmp::Reverse;
+
 use locksim_analysis::explanation::{
     Episodes, Explanation, HarmlessFault, LockHazard, Note, StepContent, StepKind,
 };
@@ -86,7 +88,7 @@ fn each_fault_is_named_either_in_a_step_or_as_harmless() {
         };
         for harmless in harmless_faults(&explanation) {
             match *harmless {
-                HarmlessFault::Survived(observed, _) => {
+                HarmlessFault::Survived(observed, _) | HarmlessFault::Shifts(observed, _) => {
                     assert!(!told.contains(&observed.id), "{observed:?}\n{context}");
                     assert!(has_phrase(&verdict.notes.concat(), observed.fault), "{context}");
                     told.push(observed.id);
@@ -120,8 +122,12 @@ fn faults_with_consequences(run: &Run) -> Vec<FaultId> {
         faults.extend(period.restarted_by);
         let holder = run
             .attempts()
-            .find(|attempt| attempt.tenure.is_some_and(|index| run.tenures[index] == *tenure));
-        let Some(holder) = holder else { continue };
+            .filter(|attempt| attempt.tenure.is_some_and(|index| run.tenures[index] == *tenure));
+        let Some(holder) =
+            holder.max_by_key(|attempt| (attempt.generation, Reverse(attempt.number)))
+        else {
+            continue;
+        };
         for topic in [MessageTopic::Renewal, MessageTopic::Release] {
             let streaks = run.failed_messages(holder, topic).filter(|streak| {
                 (period.lease.from..tenure.span.to).contains(&streak.last)
@@ -157,7 +163,8 @@ fn no_harmless_fault_ends_a_lock_or_makes_a_write_late() {
         let explanation = explain(&run);
         let consequential = faults_with_consequences(&run);
         for fault in harmless_faults(&explanation) {
-            if let HarmlessFault::Survived(observed, _) = fault {
+            if let HarmlessFault::Survived(observed, _) | HarmlessFault::Shifts(observed, _) = fault
+            {
                 let query = query_string(run.params());
                 let verdict = verdict(&run, &explanation);
                 assert!(!consequential.contains(&observed.id), "{observed:?}\n{query}\n{verdict}");
