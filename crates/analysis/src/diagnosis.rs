@@ -293,7 +293,9 @@ pub fn candidate_causes(run: &Resolved) -> Vec<Cause> {
     let is_changed = |key: &&Key| {
         if *key == &MAX_WAIT && custom.workload.is_scheduled() {
             return run.setup().jobs_wait()
-                && (custom.max_wait.is_some() || custom.tries.is_none());
+                && (custom.max_wait.is_some()
+                    || custom.tries.is_none()
+                    || run.setup().client_rules.keys().blocks_by_default);
         }
         custom.get(key) != key.default_value() && (key.is_relevant)(&custom)
     };
@@ -382,8 +384,10 @@ fn find_subset(
     })
 }
 
-/// Returns the clients whose write was overwritten by a client that had not read it.
+/// Returns the clients whose write was overwritten by a client that had not read it. A client that
+/// writes its single update again loses nothing of its own.
 fn overwritten_clients(trace: &Trace) -> Vec<ClientId> {
+    let is_recurring = trace.setup.workload.kind().repeats();
     let mut accepted = Vec::new();
     let mut overwritten = Vec::new();
     for event in &trace.events {
@@ -393,7 +397,8 @@ fn overwritten_clients(trace: &Trace) -> Vec<ClientId> {
                     .iter()
                     .rev()
                     .take_while(|(_, unread)| *unread > write.base_version)
-                    .map(|(client, _)| *client),
+                    .map(|(client, _)| *client)
+                    .filter(|client| is_recurring || *client != write.client),
             );
             accepted.push((write.client, version));
         }

@@ -17,7 +17,7 @@ use crate::run::{NEVER, Run};
 pub enum HarmlessFault {
     /// It takes effect, but is harmless for this reason.
     Survived(ObservedFault, HarmlessReason),
-    /// It is harmless in itself for this reason, but decides what the faults with a fixed start hit.
+    /// It is harmless in itself for this reason, but shifts events on whose timing the outcome depends.
     Shifts(ObservedFault, HarmlessReason),
     /// It never takes effect. Contains its client, if the reason is that this client is not running.
     Inactive(Fault, Option<ClientId>),
@@ -55,7 +55,7 @@ pub enum HarmlessReason {
 pub(super) enum Influence {
     /// The run ends in the same way without it.
     None,
-    /// The run ends differently without it, because the other faults then hit something else.
+    /// The run ends differently without it, but only because it shifts other events in time.
     Timing,
     /// The other faults hit the same holders without it, and the run then has this class.
     Direct(OutcomeClass),
@@ -126,7 +126,8 @@ impl ChainBuilder<'_> {
             return Influence::None;
         }
         let others: Vec<ObservedFault> = episodes.iter().flat_map(Chain::faults).collect();
-        if shifts_faults(run, &causes, &others, self.budget) {
+        // What a client or a message feels of a fault is on record, and no record ties it to an episode.
+        if run.is_felt(fault) || shifts_faults(run, &causes, &others, self.budget) {
             Influence::Timing
         } else {
             Influence::Direct(without.class())

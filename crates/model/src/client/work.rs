@@ -22,9 +22,10 @@ impl Client {
         self.phase == Phase::Reading
     }
 
-    /// Returns whether the client is a leader that has written and renewed since the last fault.
+    /// Returns whether the client is a leader that has written and renewed since the last fault, and
+    /// has not been told that its lock is lost.
     pub fn is_stable_leader(&self, last_fault: Time) -> bool {
-        self.held_lock.is_some_and(|lock| {
+        self.held_lock.filter(|lock| !lock.lost).is_some_and(|lock| {
             if let Some(is_verified) = self.protocol.was_verified_since(last_fault) {
                 return self.task.is_stable_leader(is_verified, false);
             }

@@ -27,6 +27,17 @@ pub enum ReleaseTimeout {
     RenewalDeadline,
 }
 
+/// What a client does with a grant that arrives after its lease has expired.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub enum StaleGrant {
+    /// It rejects the grant, as the Redlock algorithm requires.
+    Rejected,
+    /// It works without the lock.
+    Accepted,
+    /// The library accepts the grant, but an application that times its renewed lease rejects it.
+    LeftToApplication,
+}
+
 /// The behavior of a client library that holds its lock through a session.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct SessionClientRules {
@@ -121,9 +132,8 @@ pub struct KeyClientRules {
     pub cleanup: CleanupPolicy,
     /// Whether a request for the lock succeeds if the key already belongs to the same client.
     pub is_reentrant: bool,
-    /// Whether the client rejects a grant that arrives after its lease has expired, as the Redlock
-    /// algorithm requires. Otherwise, it works without the lock.
-    pub checks_validity: bool,
+    /// What the client does with a grant that arrives after its lease has expired.
+    pub stale_grant: StaleGrant,
     /// Whether a reply is ignored once the request timeout has passed, for example after a pause.
     pub ignores_late_replies: bool,
     /// Whether a waiter sleeps until it is notified of a release or the lease that it last saw has
@@ -151,7 +161,7 @@ impl KeyClientRules {
         polling_drift: Duration::ZERO,
         cleanup: CleanupPolicy::Background,
         is_reentrant: false,
-        checks_validity: true,
+        stale_grant: StaleGrant::Rejected,
         ignores_late_replies: false,
         subscribes_to_release: false,
         blocks_by_default: false,

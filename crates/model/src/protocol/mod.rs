@@ -26,7 +26,7 @@ pub use client_connection::{
 };
 pub use client_rules::{
     CleanupPolicy, ClientRules, KeyClientRules, RecordClientRules, ReleaseTimeout,
-    SessionClientRules,
+    SessionClientRules, StaleGrant,
 };
 pub(crate) use connection::client::ConnectionLock;
 pub(crate) use options::{LockEvent, LockOptions, resend_interval, round_trip_timeout};

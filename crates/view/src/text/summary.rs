@@ -346,7 +346,8 @@ fn describe_implied_settings(run: &Resolved) -> String {
         description += " Client A stops renewing when it sends its write.";
     }
     // A library's default wait can be the reason that a job runs twice.
-    if params.max_wait.is_none() && params.tries.is_none() && run.setup().jobs_wait() {
+    let is_default = params.tries.is_none() || run.setup().client_rules.keys().blocks_by_default;
+    if params.max_wait.is_none() && is_default && run.setup().jobs_wait() {
         description += " A job waits if the lock is held.";
     }
     if custom.lag != params.lag && (LAG.is_relevant)(params) {

@@ -338,7 +338,7 @@ impl KeyLock {
         let until = round.sent_at + self.validity();
         let has_majority = self.is_majority(round.succeeded);
         let is_valid = has_majority && until > context.now;
-        let checks_validity = self.options.client_rules.keys().checks_validity;
+        let checks_validity = self.options.checks_validity;
         match round.operation {
             Operation::Acquire if is_valid || (has_majority && !checks_validity) => {
                 self.on_lease_granted(round, clock, context);

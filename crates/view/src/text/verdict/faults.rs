@@ -144,7 +144,7 @@ impl VerdictWriter<'_> {
                 (
                     subject,
                     reason
-                        + ". It matters only for its timing, which decides what the other faults hit",
+                        + ". It only shifts the timing, and the run would end differently without that",
                 )
             }
             HarmlessFault::Inactive(fault, exited) => {

@@ -326,7 +326,7 @@ impl VerdictWriter<'_> {
             }
             // Another fault can keep the news from the server.
             LockEnd::ConnectionClosed if self.run.has_several_faults() => format!(
-                "{} lasts only as long as its connection, so {backend} frees it as soon as it sees {holder}’s close",
+                "{} lasts only as long as its connection, so {backend} frees it when it notices that {holder}’s connection has closed",
                 connection.lock
             ),
             LockEnd::ConnectionClosed => format!(
