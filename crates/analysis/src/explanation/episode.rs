@@ -10,7 +10,7 @@ mod restart;
 use locksim_model::activity::Activity;
 use locksim_model::causes::{FaultId, ObservedFault};
 use locksim_model::event::LockEndReason;
-use locksim_model::{ClientId, EventKind, Interval, Time};
+use locksim_model::{ClientId, Interval, Time};
 
 use super::chain::{Chain, ChainBuilder};
 use super::harmless::Influence;
@@ -185,11 +185,16 @@ impl Episodes {
         let told: Vec<Option<usize>> = self.iter().map(|chain| chain.tenure).collect();
         for chain in std::iter::once(&mut self.worst).chain(&mut self.others) {
             for Step { event, kind } in &mut chain.steps {
-                if let StepKind::Rival(_, Rival::Takeover(takeover)) = kind
+                if let StepKind::Rival(rival, Rival::Takeover(takeover)) = kind
                     && matches!(takeover.action, RivalAction::Follows | RivalAction::Writes)
-                    && matches!(run.trace.events[*event].kind, EventKind::Acquired { .. })
-                    && told.contains(&run.attempt_of(*event).tenure)
+                    && let Some(index) = run
+                        .tenures
+                        .iter()
+                        .rposition(|tenure| tenure.client == *rival && tenure.event <= *event)
+                    && told.contains(&Some(index))
+                    && let Some(acquired) = run.acquired_event(&run.tenures[index])
                 {
+                    *event = acquired;
                     takeover.action = RivalAction::Nothing;
                 }
             }

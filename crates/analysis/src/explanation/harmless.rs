@@ -126,8 +126,11 @@ impl ChainBuilder<'_> {
             return Influence::None;
         }
         let others: Vec<ObservedFault> = episodes.iter().flat_map(Chain::faults).collect();
-        // What a client or a message feels of a fault is on record, and no record ties it to an episode.
-        if run.is_felt(fault) || shifts_faults(run, &causes, &others, self.budget) {
+        // A pause that is over before anything goes wrong leaves nothing behind but a delay.
+        let is_early_pause = fault.fault.kind == FaultKind::Pause
+            && !others.is_empty()
+            && others.iter().all(|other| fault.span.to <= other.span.from);
+        if is_early_pause || shifts_faults(run, &causes, &others, self.budget) {
             Influence::Timing
         } else {
             Influence::Direct(without.class())

@@ -180,8 +180,11 @@ impl VerdictWriter<'_> {
         // The episodes of different jobs would otherwise read as one story.
         let begins_episode = !episodes.others.is_empty() && parts.first() == chain.parts().first();
         let job = chain.tenure.and_then(|index| self.run.attempt_for_tenure(index).period);
+        // A fault such as a clock change can begin several jobs before it has an effect.
+        let at = self.run.trace.events[parts[0].event].at;
+        let is_due = |job| self.run.jobs.iter().any(|other| other.period == job && other.due <= at);
         match job {
-            Some(job) if begins_episode && parts[0].fault().is_some() => {
+            Some(job) if begins_episode && parts[0].fault().is_some() && is_due(job) => {
                 format!("Job {job}: {text}")
             }
             _ => text,
