@@ -2,7 +2,7 @@
 
 use super::event::{AbortReason, Event, EventKind, Observer, RejectReason, Write};
 use super::liveness::LivenessTracker;
-use super::node::{ClientId, Generation, Period, ProcessId, Token, Version};
+use super::node::{ClientId, ClientSet, Generation, Period, ProcessId, Token, Version};
 use super::outcome::{Outcome, RunEnd, StorageGuarantee};
 use super::time::{Duration, Time};
 use super::workload::WorkloadKind;
@@ -51,8 +51,8 @@ pub struct OutcomeTracker {
     /// prevent that, because each period has its own.
     has_cross_period_overlap: bool,
     version: Version,
-    /// The version before the current streak of writes by one client.
-    version_before_writer: Version,
+    /// For single updates, each version of the file with the clients whose line it has.
+    files: Vec<(Version, ClientSet)>,
     /// The tenure number of the process that wrote the stored value, as of that write.
     stored_tenure: u32,
     /// The wait time of each client that acquired the lock, in acquisition order.
@@ -184,13 +184,20 @@ impl OutcomeTracker {
         self.tenures[holder.index()] = self.tenure_count;
     }
 
-    /// Returns whether all that `write` replaces without having read it is the same single update,
-    /// which another process of its client has made. Nothing is lost then.
-    fn only_repeats_update(&self, write: Write) -> bool {
-        write.workload == WorkloadKind::Update
-            && self.process(write.client).generation != Generation::FIRST
-            && self.outcome.stored == Some(write.client)
-            && self.version_before_writer <= write.base_version
+    /// Records the file that `write` makes, and returns whether it replaces only updates that it has
+    /// itself. A restarted client can repeat its single update, and nothing is lost with that copy.
+    fn record_file(&mut self, write: Write, version: Version) -> bool {
+        if write.workload != WorkloadKind::Update {
+            return false;
+        }
+        let lines_of = |wanted: Version| {
+            let file = self.files.iter().find(|(version, _)| *version == wanted);
+            file.map(|(_, lines)| *lines).unwrap_or_default()
+        };
+        let (mut lines, replaced) = (lines_of(write.base_version), lines_of(self.version));
+        lines.insert(write.client);
+        self.files.push((version, lines));
+        write.base_version < self.version && lines.union(replaced) == lines
     }
 
     fn advance(&mut self, to: Time) {
@@ -223,14 +230,12 @@ impl OutcomeTracker {
         self.outcome.late_accepted += u32::from(is_late);
         if let Some(period) = write.period {
             self.outcome.duplicates += u32::from(!self.liveness.completed_periods.insert(period));
-        } else if !self.only_repeats_update(write) {
+        } else if !self.record_file(write, version) {
             self.outcome.lost_updates += u32::from(write.base_version < self.version);
             self.outcome.overwritten += u32::from(is_late && self.is_superseded(sender));
         }
 
-        if self.outcome.stored.replace(write.client) != Some(write.client) {
-            self.version_before_writer = self.version;
-        }
+        self.outcome.stored = Some(write.client);
         self.stored_tenure = self.tenure(sender);
         self.version = version;
     }

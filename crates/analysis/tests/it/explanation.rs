@@ -163,6 +163,7 @@ fn shows(protection: Protection, kind: EventKind) -> bool {
     let ends_fault = matches!(
         kind,
         E::Resumed
+            | E::Restarted
             | E::HangEnded
             | E::PartitionHealed { .. }
             | E::OutageEnded

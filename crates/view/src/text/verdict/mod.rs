@@ -182,9 +182,9 @@ impl VerdictWriter<'_> {
         let job = chain.tenure.and_then(|index| self.run.attempt_for_tenure(index).period);
         // A fault such as a clock change can begin several jobs before it has an effect.
         let at = self.run.trace.events[parts[0].event].at;
-        let is_due = |job| self.run.jobs.iter().any(|other| other.period == job && other.due <= at);
+        let current = self.run.jobs.iter().rfind(|job| job.due <= at).map(|job| job.period);
         match job {
-            Some(job) if begins_episode && parts[0].fault().is_some() && is_due(job) => {
+            Some(job) if begins_episode && parts[0].fault().is_some() && current == Some(job) => {
                 format!("Job {job}: {text}")
             }
             _ => text,
