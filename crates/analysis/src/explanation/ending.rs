@@ -150,6 +150,11 @@ fn near_miss(run: &Run, accepted: &AcceptedWrite) -> NearMissReason {
 
     if repeats_own_update(run, accepted) {
         NearMissReason::SameUpdate
+    } else if !run.is_recurring()
+        && accepted.overwritten.is_empty()
+        && write.base_version.next() < accepted.version
+    {
+        NearMissReason::ReplacesRepeat
     } else if is_alone && accepted.sent.arrives_in_lock_delay {
         NearMissReason::LockDelay
     } else if is_down && accepted.has_lease && waits_out_lease {

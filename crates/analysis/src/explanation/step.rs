@@ -612,6 +612,8 @@ pub enum NearMissReason {
     AlreadySkipped(ClientId),
     /// It happens to arrive before this next holder reads.
     BeforeRead(ClientId),
+    /// It replaces only the repeat of an update that it has read.
+    ReplacesRepeat,
     /// No other client happens to write in between, or to send the same email.
     NoConflict,
 }
@@ -653,6 +655,7 @@ impl NearMissReason {
             | NearMissReason::SameUpdate
             | NearMissReason::AlreadySkipped(_)
             | NearMissReason::BeforeRead(_)
+            | NearMissReason::ReplacesRepeat
             | NearMissReason::NoConflict => true,
         }
     }

@@ -584,6 +584,7 @@ claims! {
         | NearMissReason::SameUpdate
         | NearMissReason::AlreadySkipped(_)
         | NearMissReason::BeforeRead(_)
+        | NearMissReason::ReplacesRepeat
         | NearMissReason::NoConflict
     )) => [
         inherent("it is luck, and no mechanism"),

@@ -545,6 +545,9 @@ impl VerdictWriter<'_> {
             NearMissReason::BeforeRead(reader) => {
                 format!("{write}, but {luck}{reader} has not read the file yet")
             }
+            NearMissReason::ReplacesRepeat => {
+                format!("{write}, but {luck}that replaces only a repeat of what {client} has read")
+            }
             NearMissReason::NoConflict if is_job => {
                 format!("{write}, but {luck}no other client sends it")
             }
