@@ -324,7 +324,7 @@ fn stop(run: &Run, attempt: &ClientAttempt) -> Option<(usize, WorkStopReason)> {
 pub(super) fn abort(run: &Run, attempt: &ClientAttempt) -> Option<Step> {
     let (event, reason) = stop(run, attempt)?;
     let at = run.trace.events[event].at;
-    let drops_update = attempt.lock_lost_at.is_some() && attempt.read_at > attempt.write_sent_at;
+    let drops_update = attempt.lock_lost_at.is_some() && withholds_stale_copy(run, attempt);
     let has_lock = run.holds_lock(attempt.id, at) && !run.is_local_lease_expired(attempt.id, at);
     Some(Step {
         event,
@@ -332,11 +332,16 @@ pub(super) fn abort(run: &Run, attempt: &ClientAttempt) -> Option<Step> {
     })
 }
 
+/// Returns whether an attempt ends with a copy that it has not written, and never writes without the lock.
+fn withholds_stale_copy(run: &Run, attempt: &ClientAttempt) -> bool {
+    attempt.read_at > attempt.write_sent_at && run.writes_of(attempt).all(|write| write.has_lock)
+}
+
 /// Returns the step in which a holder stops for good after it has lost the lock.
 pub(super) fn late_exit(holder: &Holder) -> Option<Step> {
     let exit = holder.halting_fault().filter(|exit| holder.tenure.span.to < exit.span.from)?;
     let attempt = holder.attempt;
-    let has_stale_copy = attempt.read_at > attempt.write_sent_at;
+    let has_stale_copy = withholds_stale_copy(holder.run, attempt);
     let drops_copy = has_stale_copy && exit.fault.kind != FaultKind::Hang;
     let role = if drops_copy { Some(FaultRole::DropsStaleCopy) } else { None };
     Some(Step { event: exit.event, kind: StepKind::Complication(*exit, role) })

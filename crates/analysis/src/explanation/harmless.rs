@@ -38,7 +38,7 @@ pub enum HarmlessReason {
     AlreadyWritten(ClientId),
     /// No message is sent that it could block.
     NoTraffic,
-    /// It only makes this client wait longer for the lock.
+    /// It only holds up this client, which waits for the lock.
     DelaysWaiter(ClientId),
     /// It hits this client, which does not hold the lock.
     NotHolder(ClientId),

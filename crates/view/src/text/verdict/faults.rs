@@ -205,7 +205,9 @@ impl VerdictWriter<'_> {
             }
             HarmlessReason::LeaseSuspended => "no lease expires while it is down".into(),
             HarmlessReason::NoTraffic => "that blocks no message".into(),
-            HarmlessReason::DelaysWaiter(waiter) => format!("that only makes {waiter} wait longer"),
+            HarmlessReason::DelaysWaiter(waiter) => {
+                format!("{waiter} is only waiting for the lock then")
+            }
             HarmlessReason::NotHolder(client) => format!("{client} does not hold the lock then"),
             HarmlessReason::NoHolder => "no holder is affected".into(),
             HarmlessReason::NoBlockedRenewal(holder) => match self.setup.clients[holder].renewal {
