@@ -6,6 +6,7 @@ use locksim_analysis::assumption::Assumption;
 use locksim_analysis::explanation::{
     Explanation, Headline, IntervalSummary, LeaderCondition, Note, StepKind, Tone,
 };
+use locksim_analysis::run::Overlap;
 use locksim_model::event::Period;
 use locksim_model::{ClientId, Duration, WorkloadKind};
 
@@ -86,6 +87,17 @@ impl VerdictWriter<'_> {
         }
     }
 
+    fn single_overlap(&self, overlap: &Overlap) -> String {
+        let subject = if self.run.workload().is_scheduled() {
+            format!("{} jobs", join_possessives(&overlap.clients))
+        } else {
+            format!("Leaders {}", join_clients(&overlap.clients))
+        };
+        let is_endless = self.setup.has_unaware_leaders() && self.run.trace.end <= overlap.span.to;
+        let bound = if is_endless { "at least " } else { "" };
+        format!("{subject} overlap for {bound}{}", format_approx(overlap.span.duration()))
+    }
+
     /// Returns a headline without its final period.
     pub(super) fn headline(&self, headline: &Headline) -> String {
         let workload = self.run.workload();
@@ -109,17 +121,7 @@ impl VerdictWriter<'_> {
                 let subject = if workload.is_scheduled() { "Jobs" } else { "Leaders" };
                 format!("{subject} overlap {}", describe_intervals(*overlaps))
             }
-            Headline::WorkOverlap(overlap) => {
-                let subject = if workload.is_scheduled() {
-                    format!("{} jobs", join_possessives(&overlap.clients))
-                } else {
-                    format!("Leaders {}", join_clients(&overlap.clients))
-                };
-                let is_endless =
-                    self.setup.has_unaware_leaders() && self.run.trace.end <= overlap.span.to;
-                let bound = if is_endless { "at least " } else { "" };
-                format!("{subject} overlap for {bound}{}", format_approx(overlap.span.duration()))
-            }
+            Headline::WorkOverlap(overlap) => self.single_overlap(overlap),
             Headline::LeaseOverlap(clients) if self.run.stale_holder().is_some() => {
                 format!("{} that they hold the lock", clients_do(clients, "both believe"))
             }

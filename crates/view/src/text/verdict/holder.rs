@@ -324,15 +324,7 @@ impl VerdictWriter<'_> {
             LockEnd::Revoked(_) => {
                 format!("{holder}’s lock is revoked, say by an operator, and nobody tells {holder}")
             }
-            // Another fault can keep the news from the server.
-            LockEnd::ConnectionClosed if self.run.has_several_faults() => format!(
-                "{} lasts only as long as its connection, so {backend} frees it when it notices that {holder}’s connection has closed",
-                connection.lock
-            ),
-            LockEnd::ConnectionClosed => format!(
-                "{holder}’s connection closes. {} lasts only as long as its connection, so {backend} frees it immediately",
-                capitalize(connection.lock)
-            ),
+            LockEnd::ConnectionClosed => self.closed_connection(holder),
             LockEnd::KeepaliveTimeout => format!(
                 "{} has no lease, so it stays held until {} closes the connection after {}",
                 connection.lock,
@@ -359,19 +351,7 @@ impl VerdictWriter<'_> {
                     format_approx(held)
                 )
             }
-            // A real connection may only hold the release back.
-            LockEnd::ReleasedLate(fault)
-                if self.setup.client_connection().transport != Transport::Ideal =>
-            {
-                format!(
-                    "{holder}’s release gets through only after the {}, in time for the next job",
-                    fault_noun(fault)
-                )
-            }
-            LockEnd::ReleasedLate(fault) => format!(
-                "{holder} keeps retrying its release, which gets through after the {}, in time for the next job",
-                fault_noun(fault)
-            ),
+            LockEnd::ReleasedLate(fault) => self.late_release(holder, fault),
             LockEnd::ReleasedEarly => {
                 format!("{holder} releases the lock before its write is committed")
             }
@@ -383,6 +363,53 @@ impl VerdictWriter<'_> {
                 )
             }
             LockEnd::ReleasedAtShutdown => format!("{holder} releases the lock as it exits"),
+        }
+    }
+
+    fn closed_connection(&self, holder: ClientId) -> String {
+        let (lock, backend) = (self.service.connection().lock, self.service.backend);
+        // Another fault can keep the news from the server.
+        if self.run.has_several_faults() {
+            return format!(
+                "{lock} lasts only as long as its connection, so {backend} frees it when it notices that {holder}’s connection has closed"
+            );
+        }
+        format!(
+            "{holder}’s connection closes. {} lasts only as long as its connection, so {backend} frees it immediately",
+            capitalize(lock)
+        )
+    }
+
+    fn late_release(&self, holder: ClientId, fault: FaultKind) -> String {
+        let fault = fault_noun(fault);
+        // A real connection may only hold the release back.
+        if self.setup.client_connection().transport != Transport::Ideal {
+            return format!(
+                "{holder}’s release gets through only after the {fault}, in time for the next job"
+            );
+        }
+        format!(
+            "{holder} keeps retrying its release, which gets through after the {fault}, in time for the next job"
+        )
+    }
+
+    fn longer_lease(&self, holder: ClientId, kind: FaultKind, renews: bool) -> String {
+        let (lease, backend, fault) = (self.lease(), self.service.backend, fault_noun(kind));
+        match (kind, renews) {
+            _ if OutageMode::from_kind(kind).is_some()
+                && matches!(self.setup.profile().protocol, Protocol::Sessions(_)) =>
+            {
+                format!(
+                    "the {lease} lease outlasts the outage, and {backend} also restarts every lease afterward"
+                )
+            }
+            (FaultKind::Pause, true) => format!(
+                "the {lease} lease outlasts the pause, and {holder} renews it after it resumes"
+            ),
+            (_, true) => {
+                format!("the {lease} lease outlasts the {fault}, and {holder} then renews it")
+            }
+            (_, false) => format!("the {lease} lease outlasts both the {fault} and the work"),
         }
     }
 
@@ -449,27 +476,7 @@ impl VerdictWriter<'_> {
         let lease = self.lease();
 
         match protection {
-            Protection::LongerLease { kind, renews } => {
-                let fault = fault_noun(kind);
-                match (kind, renews) {
-                    _ if OutageMode::from_kind(kind).is_some()
-                        && matches!(self.setup.profile().protocol, Protocol::Sessions(_)) =>
-                    {
-                        format!(
-                            "the {lease} lease outlasts the outage, and {backend} also restarts every lease afterward"
-                        )
-                    }
-                    (FaultKind::Pause, true) => format!(
-                        "the {lease} lease outlasts the pause, and {holder} renews it after it resumes"
-                    ),
-                    (_, true) => format!(
-                        "the {lease} lease outlasts the {fault}, and {holder} then renews it"
-                    ),
-                    (_, false) => {
-                        format!("the {lease} lease outlasts both the {fault} and the work")
-                    }
-                }
-            }
+            Protection::LongerLease { kind, renews } => self.longer_lease(holder, kind, renews),
             Protection::RenewalDuring(kind) => format!(
                 "the {} does not stop {holder}’s {} from renewing the lease in the background",
                 fault_noun(kind),
