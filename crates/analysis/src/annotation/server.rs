@@ -30,8 +30,6 @@ pub enum ServerAnnotation {
         /// Whether a client held the lock throughout the election.
         lock_survived: bool,
     },
-    /// An election ends, but an outage goes on.
-    ElectedInOutage,
     /// A replica is promoted to primary.
     ReplicaPromoted {
         /// The replication lag.
@@ -84,15 +82,6 @@ impl ServerAnnotation {
             }
             EventKind::ServerClockSlewed { by, rate } => ServerAnnotation::ClockSlewed { by, rate },
             EventKind::LeaderLost => ServerAnnotation::LeaderLost,
-            EventKind::LeaderElected
-                if run
-                    .trace
-                    .causes
-                    .effects()
-                    .any(|fault| fault.is_outage() && fault.span.contains(at)) =>
-            {
-                ServerAnnotation::ElectedInOutage
-            }
             EventKind::LeaderElected => ServerAnnotation::LeaderElected {
                 lock_survived: run
                     .tenures
@@ -104,7 +93,7 @@ impl ServerAnnotation {
                 let holder = if displaced.is_some() {
                     None
                 } else {
-                    cursor.tracker.holder().map(|holder| holder.client)
+                    run.setup().client_ids().find(|&client| cursor.tracker.holds(client))
                 };
                 ServerAnnotation::ReplicaPromoted { lag, holder, displaced }
             }

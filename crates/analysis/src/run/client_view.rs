@@ -112,8 +112,7 @@ impl Run {
             | JobDue { .. }
             | JobSkipped { .. }
             | ShutDown { .. }
-            | Crashed
-            | Restarted) => kind,
+            | Crashed) => kind,
             // Events are hidden by default.
             _ => return None,
         })
@@ -152,14 +151,10 @@ impl Run {
     }
 }
 
-/// Returns whether an event reveals the time to the client: it starts, a timer fires, or it checks its
-/// lease.
+/// Returns whether an event reveals the time to the client: a timer fires, or it checks its lease.
 fn reads_clock(kind: EventKind) -> bool {
     matches!(
         kind,
-        EventKind::Restarted
-            | EventKind::JobDue { .. }
-            | EventKind::LeaseChecked { .. }
-            | EventKind::Aborted { .. }
+        EventKind::JobDue { .. } | EventKind::LeaseChecked { .. } | EventKind::Aborted { .. }
     )
 }

@@ -3,7 +3,7 @@
 use locksim_model::activity::Activity;
 use locksim_model::event::{AbortReason, LockEndReason, MessageTopic, Version};
 use locksim_model::{
-    ClientId, Duration, Event, EventKind, Generation, Route, ServerId, StorageCheckKind, Time,
+    ClientId, Duration, Event, EventKind, Route, ServerId, StorageCheckKind, Time,
 };
 
 use super::{ClockOffset, Stamp};
@@ -14,8 +14,6 @@ use crate::Run;
 pub struct ClientState {
     /// The client.
     pub id: ClientId,
-    /// Which of its processes runs, or has run last.
-    pub generation: Generation,
     /// What it does.
     pub activity: Activity,
     /// For how long it has had that activity.
@@ -112,7 +110,6 @@ impl ClientState {
             run.trace.causes.activities[id.index()].iter().rfind(|own| own.span.from <= at);
         let mut state = ClientState {
             id,
-            generation: Generation::FIRST,
             activity: current.map_or(Activity::Idle, |current| current.activity),
             activity_duration: current
                 .map_or(Duration::ZERO, |current| at.since(current.span.from)),
@@ -172,17 +169,6 @@ impl ClientState {
                     self.result = Some(UpdateResult::Aborted(reason));
                 }
             }
-            EventKind::Restarted => {
-                self.generation = run.trace.events[index].generation;
-                self.exit = None;
-                self.lock_end = None;
-                self.copy = None;
-                self.stamp = None;
-                self.result = None;
-                self.lock_message = None;
-                // A delayed write of the previous process is still on its way.
-                self.storage_message.take_if(|message| *message != DELAYED_WRITE);
-            }
             EventKind::Retrying => {
                 self.copy = None;
                 self.stamp = None;
@@ -237,25 +223,23 @@ impl ClientState {
 
     /// Applies what the lock service or storage does.
     fn apply_remote(&mut self, run: &Run, index: usize) {
-        let event = run.trace.events[index];
-        let is_own = |client| client == self.id && event.generation == self.generation;
-        match event.kind {
+        match run.trace.events[index].kind {
             EventKind::Granted { client, .. } | EventKind::StaleLockRestored { client }
-                if is_own(client) =>
+                if client == self.id =>
             {
                 self.lock_end = None
             }
-            EventKind::LockEnded { client, reason } if is_own(client) => {
+            EventKind::LockEnded { client, reason } if client == self.id => {
                 self.lock_end = Some(reason)
             }
             EventKind::WriteBlocked { client, .. } if client == self.id => {
                 self.storage_message = Some(DELAYED_WRITE)
             }
-            EventKind::WriteRejected { write, .. } if is_own(write.client) => {
+            EventKind::WriteRejected { write, .. } if write.client == self.id => {
                 self.result = Some(UpdateResult::Rejected);
                 self.storage_message = None;
             }
-            EventKind::WriteAccepted { write, .. } if is_own(write.client) => {
+            EventKind::WriteAccepted { write, .. } if write.client == self.id => {
                 let accepted = run.accepted_writes.iter().find(|accepted| accepted.event == index);
                 self.storage_message = None;
                 self.result = accepted.map(|accepted| UpdateResult::Accepted {
@@ -263,13 +247,7 @@ impl ClientState {
                     overwritten: accepted.overwritten.clone(),
                 });
             }
-            EventKind::WriteRejected { write, .. } if write.client == self.id => {
-                self.storage_message = None
-            }
-            EventKind::WriteAccepted { write, .. } => {
-                if write.client == self.id {
-                    self.storage_message = None;
-                }
+            EventKind::WriteAccepted { .. } => {
                 if let (Some(copy), None | Some(UpdateResult::Sent)) =
                     (&mut self.copy, &self.result)
                 {

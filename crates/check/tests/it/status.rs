@@ -18,9 +18,7 @@ fn own_findings(requirement: Requirement) -> &'static [FindingId] {
     use FindingId::*;
     match requirement {
         Requirement::LibraryRules => &[InvalidSettings],
-        Requirement::Work => {
-            &[LeaseShorterThanWork, RenewalTooSlow, SharedConnection, WaitConsumesLease]
-        }
+        Requirement::Work => &[LeaseShorterThanWork, RenewalTooSlow, SharedConnection],
         Requirement::Attempts => &[AcquireTimeoutTooShort],
         Requirement::Period => &[HoldLongerThanPeriod],
         Requirement::Skew => &[SkewNotTolerated],

@@ -25,10 +25,8 @@ pub use client_connection::{
     ClientConnection, RenewalRetry, RequestErrorPolicy, RequestTimeout, Resends, Transport,
 };
 pub use client_rules::{
-    CleanupPolicy, ClientRules, KeyClientRules, RecordClientRules, ReleaseTimeout,
-    SessionClientRules, StaleGrant,
+    CleanupPolicy, ClientRules, KeyClientRules, ReleaseTimeout, SessionClientRules,
 };
-pub(crate) use connection::client::ConnectionLock;
 pub(crate) use options::{LockEvent, LockOptions, resend_interval, round_trip_timeout};
 pub(crate) use rules::QUICK_ELECTION;
 pub use rules::{

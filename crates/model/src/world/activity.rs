@@ -68,11 +68,7 @@ impl World {
             (Blocker::Holder(holder), None)
         } else if let LockService::Keys(keys) = &self.service
             && keys.holder().is_none()
-            && !is_majority(
-                available()
-                    .filter(|&server| keys.is_free_for(server, self.process(waiter)))
-                    .count(),
-            )
+            && !is_majority(available().filter(|&server| keys.is_free_for(server, waiter)).count())
         {
             (Blocker::SplitVote, None)
         } else if self.messages_in_flight(waiter).any(|message| self.is_awaited(waiter, message)) {
@@ -87,21 +83,19 @@ impl World {
     /// Returns the holder, unless the lock is ready for `waiter` or has just been granted to it.
     fn blocking_holder(&self, waiter: ClientId, at: Time) -> Option<ClientId> {
         let holder = self.service.holder()?;
-        let process = self.process(waiter);
-        let is_own = holder == process
-            || self.setup().client_rules.keeps_identity() && holder.precedes(process);
         let is_grant =
             |message: &Message| matches!(message, Message::Reply { reply: Reply::Granted(_), .. });
         let is_ready = match self.clients[waiter.index()].lock() {
             LockClient::Record(_) => self.takeover_time(waiter).is_some_and(|time| time <= at),
             LockClient::Keys(lock) => {
-                is_own && (lock.can_use_own_key() || self.messages_in_flight(waiter).any(is_grant))
+                holder == waiter
+                    && (lock.can_use_own_key() || self.messages_in_flight(waiter).any(is_grant))
             }
             LockClient::Sessions(_) | LockClient::Connection(_) => {
-                is_own && !self.service.is_queued(process)
+                holder == waiter && !self.service.is_queued(waiter)
             }
         };
-        if is_ready { None } else { Some(holder.client) }
+        if is_ready { None } else { Some(holder) }
     }
 
     /// Returns from when a waiter that times the lease itself may take the current record over.
@@ -112,15 +106,14 @@ impl World {
         lock.takeover_time(service.owner_identity()?, service.version(), client.clock(), self.now)
     }
 
-    /// Iterates over the messages between the latest process of `client` and the lock servers.
+    /// Iterates over the messages between `client` and the lock servers.
     fn messages_in_flight(&self, client: ClientId) -> impl Iterator<Item = &Message> {
         let is_lock_traffic = move |ends: [Node; 2]| {
             ends.contains(&Node::Client(client)) && !ends.contains(&Node::Storage)
         };
         self.event_queue.iter().filter_map(move |(_, event)| match event {
-            ScheduledEvent::MessageArrives(Envelope { from, to, generation, message })
-                if is_lock_traffic([*from, *to])
-                    && *generation == self.generations[client.index()] =>
+            ScheduledEvent::MessageArrives(Envelope { from, to, message })
+                if is_lock_traffic([*from, *to]) =>
             {
                 Some(message)
             }

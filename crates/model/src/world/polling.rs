@@ -42,8 +42,7 @@ impl World {
         if self.now < self.earliest_polling_skip(id)
             || !polls(id)
             || self.has_skewed_clocks()
-            || self.service.holder().is_none()
-            || self.current_holder().is_some_and(polls)
+            || polls(self.service.holder()?)
         {
             return None;
         }

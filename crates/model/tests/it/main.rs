@@ -25,7 +25,6 @@ mod partitions;
 mod production;
 mod properties;
 mod redlock;
-mod restarts;
 mod retries;
 mod schedules;
 mod search;

@@ -35,10 +35,7 @@ impl Evaluation {
             Ok(measurement) => self.measurements.push((requirement, measurement)),
             Err(reason) => {
                 self.skipped.push((requirement, reason));
-                if (requirement, reason) == (Requirement::Work, UncheckedReason::UnknownLimit) {
-                    // The other limits depend on the stated work, even if its own limit is unknown.
-                    self.required.waived = self.required.waived.with([requirement]);
-                } else if !reason.is_about_deployment() {
+                if !reason.is_about_deployment() {
                     self.required = self.required.waiving(requirement);
                 }
             }

@@ -3,10 +3,10 @@
 //!
 //! These queries can run before every step, so each evaluates its cheapest conditions first.
 
-use ClientStatus::{Exited, Hung, Idle, Releasing, Restarting, Waiting, Working};
+use ClientStatus::{Exited, Hung, Idle, Releasing, Waiting, Working};
 
 use crate::fact::Effect;
-use crate::node::{ClientId, ProcessId, ServerId};
+use crate::node::{ClientId, ServerId};
 use crate::protocol::{ConnectionPolicy, Protocol};
 use crate::workload::ClientStatus;
 use crate::world::World;
@@ -37,17 +37,16 @@ impl World {
         if self.profile().has_lease() {
             self.is_lease_held_forever(holder)
         } else {
-            self.is_connection_lock_held_forever(holder.client)
+            self.is_connection_lock_held_forever(holder)
         }
     }
 
-    /// Returns whether `process` keeps a lock with a lease forever, because it never releases the
+    /// Returns whether `holder` keeps a lock with a lease forever, because it never releases the
     /// lock and the lease never expires.
-    fn is_lease_held_forever(&self, process: ProcessId) -> bool {
-        let holder = process.client;
+    fn is_lease_held_forever(&self, holder: ClientId) -> bool {
         let never_expires = !self.profile().expires();
-        match self.process_status(process) {
-            Working | Restarting => false,
+        match self.status(holder) {
+            Working => false,
             Hung => never_expires || self.renews_forever(holder),
             Exited => never_expires,
             Idle | Waiting => {
@@ -88,13 +87,12 @@ impl World {
         }
 
         match self.status(id) {
-            Working | Restarting => true,
-            _ if self.is_locked_out(id) => false,
-            _ if self.clients[id.index()].is_closing_connection() => true,
             Hung => false,
+            Working => true,
+            _ if self.is_locked_out(id) => false,
             // The client's connection may still be open.
             Exited => self.clients[id.index()].awaits_reply(),
-            Waiting => !self.service.is_queued(self.process(id)),
+            Waiting => !self.service.is_queued(id),
             // The client's next attempt may run on the connection that holds the lock.
             Idle => self.profile().is_pooled(),
             Releasing => true,
@@ -115,7 +113,7 @@ impl World {
     /// the holder acts again.
     pub(super) fn is_permanent_key_of_idle_holder(&self) -> bool {
         self.is_permanent_key()
-            && self.current_holder().is_some_and(|holder| self.status(holder) == Idle)
+            && self.service.holder().is_some_and(|holder| self.status(holder) == Idle)
     }
 
     /// Returns whether the lock is a key without a TTL.

@@ -11,9 +11,11 @@ pub(super) mod syntax;
 
 use locksim_model::protocol::{
     BackoffJitter, CleanupPolicy, ClientConnection, ClientRules, ExponentialBackoff,
-    KeyClientRules, RequestErrorPolicy, RequestTimeout, Resends, StaleGrant, Transport,
+    KeyClientRules, RequestErrorPolicy, RequestTimeout, Resends, Transport,
 };
-use locksim_model::{Duration, Service, ServiceKind, Setup, WorkloadKind};
+use locksim_model::{
+    AbortPolicy, ClientId, Duration, RenewalPolicy, Service, ServiceKind, Setup, WorkloadKind,
+};
 
 use super::{
     ConnectionProfile, ConnectionSpec, ExampleClient, Field, FieldCondition, Language,
@@ -46,6 +48,8 @@ impl Settings {
             service.polling.retry_delay = self.sleep;
             service.polling.max_wait = self.blocking_timeout;
         }
+        // A scenario can make client A an exception.
+        let client = setup.clients[ClientId::B];
         setup.client_rules = ClientRules::Keys(KeyClientRules {
             renewal_delay: Duration::from_millis(100),
             retry_jitter: Some(Duration::ZERO),
@@ -53,7 +57,8 @@ impl Settings {
             cleanup: CleanupPolicy::LeaveToExpire,
             is_interrupted_by_shutdown: true,
             blocks_by_default: true,
-            stale_grant: StaleGrant::LeftToApplication,
+            checks_validity: client.renewal != RenewalPolicy::Never
+                && client.abort == AbortPolicy::OnLocalExpiry,
             ..KeyClientRules::STANDARD
         });
     }

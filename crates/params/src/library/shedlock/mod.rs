@@ -10,8 +10,7 @@ pub(super) mod caveats;
 pub(super) mod syntax;
 
 use locksim_model::protocol::{
-    ClientConnection, ClientRules, KeyClientRules, RenewalRetry, RequestTimeout, StaleGrant,
-    Transport,
+    ClientConnection, ClientRules, KeyClientRules, RenewalRetry, RequestTimeout, Transport,
 };
 use locksim_model::{Duration, Service, ServiceKind, Setup, Workload, WorkloadKind};
 
@@ -54,7 +53,7 @@ impl Settings {
         }
         setup.client_rules = ClientRules::Keys(KeyClientRules {
             renewal_delay: Duration::from_millis(100),
-            stale_grant: StaleGrant::Accepted,
+            checks_validity: false,
             ..KeyClientRules::STANDARD
         });
     }

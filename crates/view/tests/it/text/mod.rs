@@ -10,7 +10,6 @@ mod claims;
 mod comparison;
 mod downtime;
 mod editor;
-mod episodes;
 mod goldens;
 mod library;
 mod limits;
