@@ -34,7 +34,7 @@ pub enum Assumption {
     TimersWithinHold(Duration),
     /// Redisson has a single address, so it waits for no replica.
     NoKnownReplica,
-    /// A Redis replica is promoted without Sentinel's delay.
+    /// A Redis replica is promoted immediately, as in a planned switchover.
     ImmediatePromotion,
     /// A server that would lose its locks in a restart keeps them during an outage.
     NoRestart,

@@ -6,15 +6,18 @@
 
 use std::cell::RefCell;
 
+use locksim_model::activity::Activity;
+use locksim_model::causes::ObservedFault;
 use locksim_model::engine::StepBudget;
 use locksim_model::trace::SpanKind;
 use locksim_model::{
-    ClientId, Duration, EventKind, Fault, Outcome, OutcomeClass, Property, Setup, Time, Trace,
+    ClientId, Duration, EventKind, Fault, Outcome, OutcomeClass, Property, Setup, Start, Time,
+    Trace,
 };
 use locksim_params::faults::print_fault;
 use locksim_params::{Key, Resolved, schema};
 
-use super::run::work_overlaps;
+use super::run::{Run, work_overlaps};
 use crate::sort::CompactSort as _;
 
 /// The approximate limit on how many events are simulated while searching for the smallest set of
@@ -223,6 +226,39 @@ pub fn rerun_without(run: &Resolved, trace: &Trace, causes: &[Cause]) -> Setup {
     Setup { min_duration: until.since(Time::ZERO), ..*without_causes(run, causes).setup() }
 }
 
+/// Returns whether one of `faults` would hit the work of another holder, or of none, in the run without `causes`.
+/// Faults that start at a fixed time do not move with the events around them, so such a rerun says
+/// nothing about `causes` themselves.
+pub fn shifts_faults(
+    run: &Run,
+    causes: &[Cause],
+    faults: &[ObservedFault],
+    budget: &StepBudget,
+) -> bool {
+    let hit_holder = |trace: &Trace, fault: Fault| {
+        let observed = trace.causes.faults.iter().find(|observed| observed.fault == fault)?;
+        let mut earlier = trace.events[..observed.event].iter().rev();
+        let holder = earlier.find_map(|event| match event.kind {
+            EventKind::Granted { client, .. } => Some(Some(client)),
+            EventKind::LockEnded { .. } => Some(None),
+            _ => None,
+        });
+        let is_done = |client: &ClientId| {
+            let last = trace.causes.activity_before(*client, observed.span.from);
+            last.is_some_and(|own| matches!(own.activity, Activity::Idle | Activity::Releasing))
+        };
+        Some(holder.flatten().filter(|client| !is_done(client)))
+    };
+    let mut timed = faults.iter().filter(|observed| matches!(observed.fault.start, Start::At(_)));
+    if timed.clone().next().is_none() {
+        return false;
+    }
+    let rerun = Trace::with_budget(&rerun_without(&run.resolved, &run.trace, causes), budget);
+    timed.any(|observed| {
+        hit_holder(&rerun, observed.fault) != hit_holder(&run.trace, observed.fault)
+    })
+}
+
 /// Returns every fault and setting that could be a cause: first client bugs, then faults, then
 /// other settings. If two sets of causes are equally small, the diagnosis prefers the set that
 /// comes first in this order.
@@ -257,7 +293,9 @@ pub fn candidate_causes(run: &Resolved) -> Vec<Cause> {
     let is_changed = |key: &&Key| {
         if *key == &MAX_WAIT && custom.workload.is_scheduled() {
             return run.setup().jobs_wait()
-                && (custom.max_wait.is_some() || custom.tries.is_none());
+                && (custom.max_wait.is_some()
+                    || custom.tries.is_none()
+                    || run.setup().client_rules.keys().blocks_by_default);
         }
         custom.get(key) != key.default_value() && (key.is_relevant)(&custom)
     };
@@ -346,8 +384,10 @@ fn find_subset(
     })
 }
 
-/// Returns the clients whose write was overwritten by a client that had not read it.
+/// Returns the clients whose write was overwritten by a client that had not read it. A client that
+/// writes its single update again loses nothing of its own.
 fn overwritten_clients(trace: &Trace) -> Vec<ClientId> {
+    let is_recurring = trace.setup.workload.kind().repeats();
     let mut accepted = Vec::new();
     let mut overwritten = Vec::new();
     for event in &trace.events {
@@ -357,7 +397,8 @@ fn overwritten_clients(trace: &Trace) -> Vec<ClientId> {
                     .iter()
                     .rev()
                     .take_while(|(_, unread)| *unread > write.base_version)
-                    .map(|(client, _)| *client),
+                    .map(|(client, _)| *client)
+                    .filter(|client| is_recurring || *client != write.client),
             );
             accepted.push((write.client, version));
         }

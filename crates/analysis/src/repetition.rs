@@ -63,7 +63,8 @@ struct EventKinds(Vec<EventClass>);
 struct EventClass {
     actor: Node,
     kind: Discriminant<EventKind>,
-    /// The fault that takes effect with the event. Each does so once, so it is never a repetition.
+    /// The fault that takes effect with the event, or restarts its client. Each does so once, so it is
+    /// never a repetition.
     fault: Option<FaultId>,
 }
 
@@ -72,7 +73,10 @@ impl EventKinds {
     fn of(trace: &Trace, start: usize, events: &[Event]) -> EventKinds {
         let mut kinds = Vec::new();
         for (index, event) in (start..).zip(events) {
-            let fault = trace.causes.faults.iter().find(|fault| fault.event == index);
+            let is_restart = event.kind == EventKind::Restarted;
+            let mut faults = trace.causes.faults.iter();
+            let fault = faults
+                .find(|fault| fault.event == index || is_restart && fault.end_event == Some(index));
             let fault = fault.map(|fault| fault.id);
             let kind = EventClass { actor: event.actor, kind: discriminant(&event.kind), fault };
             if !kinds.contains(&kind) {
@@ -245,8 +249,8 @@ impl RepetitionIndex {
                     let is_stale = write.base_version < tracker.version();
                     let result = (
                         discriminant(&event.kind),
-                        tracker.is_late(me),
-                        tracker.holds(me),
+                        tracker.is_late(write.sender()),
+                        tracker.holder() == Some(write.sender()),
                         is_stale,
                     );
                     let is_same = previous.replace(result) == Some(result);

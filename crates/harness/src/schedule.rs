@@ -81,6 +81,9 @@ pub fn for_case(case: &Case) -> Result<Vec<Injection>> {
 }
 
 fn fault_steps(case: &Case, fault: &Fault) -> Result<Vec<TimedOperation>> {
+    if fault.restarts_client() {
+        bail!("the harness cannot restart a client, so crash and stop take no duration");
+    }
     let amount = fault.extent.amount().unwrap_or_default();
     let now = |operation| vec![(Duration::ZERO, operation)];
     Ok(match (fault.kind, fault.target) {

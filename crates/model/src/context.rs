@@ -12,7 +12,7 @@ use super::fact::{Effect, Fact, Lease, LeaseOrigin, MessageFate};
 use super::fault::{Anchor, Fault, Route, Start};
 use super::message::{Envelope, Message, Request};
 use super::network::{KeptMessage, MessageFault, Network};
-use super::node::{Attempt, ClientId, Node, ServerId};
+use super::node::{Attempt, ClientId, Generation, Node, ProcessId, ServerId};
 use super::protocol::{ClientConnection, Transport};
 use super::random::Random;
 use super::time::{Duration, Time};
@@ -126,23 +126,46 @@ pub struct Context<'a> {
     pub faults: &'a mut FaultSchedule,
     /// The current attempt of each client.
     pub attempts: &'a mut [Attempt; ClientId::MAX],
+    /// The generation of each client's latest process.
+    pub generations: &'a mut [Generation; ClientId::MAX],
     /// The receiver of emitted events.
     pub observer: &'a mut dyn Observer,
 }
 
 impl Context<'_> {
-    /// Reports an event at the current time to the observer.
+    /// Returns the latest process of `client`.
+    pub fn process(&self, client: ClientId) -> ProcessId {
+        ProcessId { client, generation: self.generations[client.index()] }
+    }
+
+    /// Returns whether a message is from or for a process that a restart has replaced.
+    pub fn is_orphaned(&self, envelope: &Envelope) -> bool {
+        envelope.process().is_some_and(|process| process != self.process(process.client))
+    }
+
+    /// Reports an event at the current time to the observer. A client acts as its latest process.
     pub fn emit(&mut self, actor: Node, kind: EventKind) {
-        let client = match (actor, kind) {
-            (Node::Client(client), _) | (_, EventKind::WriteBlocked { client, .. }) => Some(client),
-            (
-                _,
-                EventKind::WriteAccepted { write, .. } | EventKind::WriteRejected { write, .. },
-            ) => Some(write.client),
-            _ => None,
+        let Node::Client(client) = actor else {
+            let generation = Generation::FIRST;
+            return self.observer.observe(Event {
+                at: self.now,
+                actor,
+                attempt: None,
+                generation,
+                kind,
+            });
         };
-        let attempt = client.map(|client| self.attempts[client.index()]);
-        self.observer.observe(Event { at: self.now, actor, attempt, kind });
+        self.emit_about(self.process(client), actor, kind);
+    }
+
+    /// Reports an event that concerns `process`, such as the grant of the lock to it.
+    pub fn emit_about(&mut self, process: ProcessId, actor: Node, kind: EventKind) {
+        let ProcessId { client, generation } = process;
+        let attempt = match actor {
+            Node::Client(_) | Node::Storage => Some(self.attempts[client.index()]),
+            Node::Server(_) => None,
+        };
+        self.observer.observe(Event { at: self.now, actor, attempt, generation, kind });
     }
 
     /// Reports a fact at the current time to the observer.
@@ -150,20 +173,24 @@ impl Context<'_> {
         self.observer.on_fact(self.now, fact);
     }
 
-    /// Reports that the only server starts to time a client's lease now.
-    pub fn begin_lease(&mut self, client: ClientId, origin: LeaseOrigin) {
+    /// Reports that the only server starts to time the lease of `owner` now.
+    pub fn begin_lease(&mut self, owner: ProcessId, origin: LeaseOrigin) {
         self.report(Fact::LeaseBegan(Lease {
-            client,
+            client: owner.client,
+            generation: owner.generation,
             server: ServerId::FIRST,
             from: self.now,
             origin,
         }));
     }
 
-    /// Reports that `effect` keeps a message from being handled as usual.
+    /// Reports that `effect` keeps a message from being handled as usual. An orphaned message is
+    /// left out, because it belongs to no current attempt.
     #[cold]
     pub fn fail(&mut self, envelope: &Envelope, fate: MessageFate, effect: Effect) {
-        if let Some(header) = envelope.header(self.attempts) {
+        if !self.is_orphaned(envelope)
+            && let Some(header) = envelope.header(self.attempts)
+        {
             self.report(Fact::MessageFailed(header, fate, effect));
         }
     }
@@ -171,7 +198,7 @@ impl Context<'_> {
     /// Reports that `effect` keeps a client's request from being handled as usual.
     pub fn fail_request(
         &mut self,
-        client: ClientId,
+        sender: ProcessId,
         request: Request,
         fate: MessageFate,
         effect: Effect,
@@ -179,7 +206,12 @@ impl Context<'_> {
         let server = if let Effect::ServerDown(server) = effect { server } else { ServerId::FIRST };
         let message = Message::Request { request, sent_at: self.now };
         self.fail(
-            &Envelope { from: Node::Client(client), to: Node::Server(server), message },
+            &Envelope {
+                from: Node::Client(sender.client),
+                to: Node::Server(server),
+                generation: sender.generation,
+                message,
+            },
             fate,
             effect,
         );
@@ -196,14 +228,31 @@ impl Context<'_> {
             event_queue: self.event_queue,
             faults: self.faults,
             attempts: self.attempts,
+            generations: self.generations,
             observer,
         }
     }
 
+    /// Sends a message from the latest process of `client`.
+    pub fn send(&mut self, client: ClientId, to: Node, message: Message) {
+        self.send_from(self.process(client), to, message);
+    }
+
+    /// Sends a message from `sender`.
+    pub fn send_from(&mut self, sender: ProcessId, to: Node, message: Message) {
+        let ProcessId { client, generation } = sender;
+        self.post(Envelope { from: Node::Client(client), to, generation, message });
+    }
+
+    /// Sends a message that only `recipient` can receive, and no later process of its client.
+    pub fn send_to(&mut self, from: Node, recipient: ProcessId, message: Message) {
+        let ProcessId { client, generation } = recipient;
+        self.post(Envelope { from, to: Node::Client(client), generation, message });
+    }
+
     /// Sends a message and schedules its arrival. A fault may delay or drop it.
-    pub fn send(&mut self, from: Node, to: Node, message: Message) {
-        let envelope = Envelope { from, to, message };
-        let delay = if self.network.has_message_faults() {
+    fn post(&mut self, envelope: Envelope) {
+        let delay = if self.network.has_message_faults() && !self.is_orphaned(&envelope) {
             self.apply_message_fault(&envelope)
         } else {
             Some(Duration::ZERO)
@@ -242,7 +291,9 @@ impl Context<'_> {
         let is_unsent = matches!(effect, Effect::Reconnection(_));
         let fate = if is_unsent { MessageFate::Disconnected } else { MessageFate::Dropped };
         self.fail(&envelope, fate, effect);
-        if let Effect::Partition(..) = effect {
+        if let Effect::Partition(..) = effect
+            && !self.is_orphaned(&envelope)
+        {
             self.network.keep_for_retransmission(envelope, self.now);
         }
     }
@@ -369,10 +420,10 @@ impl Context<'_> {
         self.set_timer(client, at, timer);
     }
 
-    /// Schedules a check on `server`, at time `at`, of whether the lease or lock key of `client`
+    /// Schedules a check on `server`, at time `at`, of whether the lease or lock key of `owner`
     /// has expired.
-    pub fn schedule_lease_check(&mut self, server: ServerId, client: ClientId, at: Time) {
-        self.event_queue.schedule(at.max(self.now), ScheduledEvent::LeaseCheck(server, client));
+    pub fn schedule_lease_check(&mut self, server: ServerId, owner: ProcessId, at: Time) {
+        self.event_queue.schedule(at.max(self.now), ScheduledEvent::LeaseCheck(server, owner));
     }
 
     /// Schedules the faults that are triggered when client `id` reaches the point `reached` in its

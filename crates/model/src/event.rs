@@ -13,7 +13,7 @@ use super::fact::Fact;
 pub use super::fact::MessageTopic;
 use super::fault::{ClockDirection, OutageMode, Route};
 pub use super::node::{Attempt, LockValue, Node, Period, Token, Version};
-use super::node::{ClientId, ServerId};
+use super::node::{ClientId, Generation, ProcessId, ServerId};
 use super::time::{Duration, Time};
 
 /// An event in a run.
@@ -26,6 +26,9 @@ pub struct Event {
     /// The attempt number of the client that acted or, for a storage event, of the client that sent
     /// the write. `None` for lock server events.
     pub attempt: Option<Attempt>,
+    /// Which process of a client the event concerns: that of the actor, of the sender of a write,
+    /// or of the `client` that a server's event names. The last two may have been replaced since.
+    pub generation: Generation,
     /// The kind of event, with its details.
     pub kind: EventKind,
 }
@@ -37,6 +40,11 @@ impl Event {
             Node::Client(client) => Some(client),
             Node::Server(_) | Node::Storage => None,
         }
+    }
+
+    /// Returns the process of `client`, which must be the client that the event concerns.
+    pub fn process_of(&self, client: ClientId) -> ProcessId {
+        ProcessId { client, generation: self.generation }
     }
 }
 
@@ -102,6 +110,9 @@ pub enum EventKind {
     Resumed,
     /// A client crashes.
     Crashed,
+    /// A client starts a new process after a crash or a shutdown. This is the first event of that
+    /// process, and of a new attempt.
+    Restarted,
     /// A client checks its lease against its own clock. If the check fails, the client no longer
     /// believes that it holds the lock.
     LeaseChecked {
@@ -202,6 +213,12 @@ pub enum EventKind {
         client: ClientId,
         /// The holder's fencing token.
         token: Option<Token>,
+    },
+    /// The service lets a client's new process continue the tenure of its predecessor, because both
+    /// have the same identity.
+    LockInherited {
+        /// The holder.
+        client: ClientId,
     },
     /// The service no longer considers a client the holder.
     LockEnded {
@@ -364,7 +381,7 @@ pub enum EventKind {
 impl EventKind {
     /// Returns whether the acting client starts a new attempt.
     pub fn begins_attempt(&self) -> bool {
-        matches!(self, EventKind::Retrying | EventKind::JobDue { .. })
+        matches!(self, EventKind::Retrying | EventKind::JobDue { .. } | EventKind::Restarted)
     }
 
     /// Returns whether the acting client stops believing that it holds the lock.
@@ -400,6 +417,7 @@ impl EventKind {
                 | EventKind::Releasing
                 | EventKind::ReleaseDeferred { .. }
                 | EventKind::Crashed
+                | EventKind::Restarted
                 | EventKind::ShutDown { releases: false }
         )
     }

@@ -4,8 +4,8 @@ use std::hash::{Hash, Hasher};
 
 use super::fault::{FaultKind, Target};
 use super::message::Envelope;
-use super::node::{ClientId, Node, Period, ServerId};
-use super::time::Time;
+use super::node::{ClientId, Node, Period, ProcessId, ServerId};
+use super::time::{Duration, Time};
 use crate::counter::counters;
 
 /// A pending simulation event.
@@ -21,8 +21,8 @@ pub enum ScheduledEvent {
     Reconnects(ClientId),
     /// A message arrives.
     MessageArrives(Envelope),
-    /// A server checks whether a client's lease or lock key has expired.
-    LeaseCheck(ServerId, ClientId),
+    /// A server checks whether the lease or lock key of a process has expired.
+    LeaseCheck(ServerId, ProcessId),
     /// The service checks whether its lock-delay has elapsed.
     LockDelayCheck,
     /// A new job period begins, unless the simulation is already complete.
@@ -59,8 +59,8 @@ impl ScheduledEvent {
     fn is_same_timer(&self, other: &ScheduledEvent) -> bool {
         use ScheduledEvent::{ClientTimer, LeaseCheck};
         match (self, other) {
-            (LeaseCheck(server, client), LeaseCheck(other_server, other_client)) => {
-                server == other_server && client == other_client
+            (LeaseCheck(server, process), LeaseCheck(other_server, other_process)) => {
+                server == other_server && process == other_process
             }
             (ClientTimer(client, timer), ClientTimer(other_client, other_timer)) => {
                 client == other_client && timer == other_timer
@@ -122,10 +122,14 @@ pub enum Timer {
     JobDue(Period),
     /// Release the lock now that the minimum hold time has elapsed.
     MinHoldElapsed,
-    /// Shut down, now that the write that was about to be sent has had time to arrive.
-    Shutdown,
+    /// Shut down, now that the write that was about to be sent has had time to arrive. The client
+    /// restarts after the given time, if there is one.
+    Shutdown(Option<Duration>),
     /// Retry an unanswered release.
     RetryRelease,
+    /// Close the connection of an exited process again. This timer is the kernel's, so it survives a
+    /// restart.
+    RetryClose,
     /// Pass a notification from the library on to the application.
     Notify(Notification),
     /// Handle a storage connection that broke before the reply arrived.
@@ -263,7 +267,7 @@ mod tests {
     fn simultaneous_events_pop_faults_first_then_servers_then_clients() {
         let at = Time::from_micros(5);
         let timer = |client, timer| ScheduledEvent::ClientTimer(client, timer);
-        let server = ScheduledEvent::LeaseCheck(ServerId::FIRST, ClientId::A);
+        let server = ScheduledEvent::LeaseCheck(ServerId::FIRST, ProcessId::first(ClientId::A));
         let in_order = [
             ScheduledEvent::FaultBegins(0),
             server,

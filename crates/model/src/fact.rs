@@ -8,7 +8,7 @@ use serde::Serialize;
 
 use crate::activity::Activity;
 use crate::fault::{OutageMode, Route};
-use crate::node::{Attempt, ClientId, ServerId};
+use crate::node::{Attempt, ClientId, Generation, ProcessId, ServerId};
 use crate::time::{Duration, Time};
 
 /// A fact that is not an event of its own.
@@ -25,8 +25,8 @@ pub enum Fact {
     ConnectionBroken(Effect),
     /// A server starts to time a client's lease.
     LeaseBegan(Lease),
-    /// A server's key, which belongs to this client, now expires at this time.
-    KeyExpiryScheduled(ServerId, ClientId, Time),
+    /// A server's key, which belongs to this process, now expires at this time.
+    KeyExpiryScheduled(ServerId, ProcessId, Time),
     /// A client that times the holder's lease first sees its latest renewal.
     LeaseObserved(ClientId),
     /// The lock that ends next has expired by this client's clock.
@@ -146,12 +146,21 @@ pub enum MessageFate {
 pub struct Lease {
     /// The owner of the session, key or record.
     pub client: ClientId,
+    /// Which of its processes that is.
+    pub generation: Generation,
     /// The server that stores it.
     pub server: ServerId,
     /// When the period begins.
     pub from: Time,
     /// What begins the period.
     pub origin: LeaseOrigin,
+}
+
+impl Lease {
+    /// Returns the process that owns the lease.
+    pub fn owner(&self) -> ProcessId {
+        ProcessId { client: self.client, generation: self.generation }
+    }
 }
 
 /// What begins a lease period.

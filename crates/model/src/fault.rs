@@ -157,6 +157,11 @@ impl Fault {
         self.extent.duration().unwrap_or_default()
     }
 
+    /// Returns whether the fault is a crash or a shutdown after which the client starts a new process.
+    pub fn restarts_client(&self) -> bool {
+        self.kind.ends_process() && self.extent.duration().is_some()
+    }
+
     /// Returns whether both faults have the same kind and target.
     pub fn has_same_kind_and_target(&self, other: &Fault) -> bool {
         (self.kind, self.target) == (other.kind, other.target)

@@ -37,7 +37,7 @@ mod world;
 
 pub use event::{Event, EventKind};
 pub use fault::{Anchor, Extent, Fault, FaultKind, FaultList, OutageMode, Route, Start, Target};
-pub use node::{ClientId, ServerId};
+pub use node::{ClientId, Generation, ProcessId, ServerId};
 pub use outcome::{Outcome, RunEndReason, StorageGuarantee};
 pub use property::{OutcomeClass, Property};
 pub use random::Backoff;

@@ -77,6 +77,13 @@ impl LivenessTracker {
             EventKind::Crashed | EventKind::ShutDown { .. } | EventKind::Finished => {
                 self.alive &= !bit
             }
+            EventKind::Restarted => {
+                self.alive |= bit;
+                for mask in [&mut self.waiting, &mut self.holding, &mut self.paused, &mut self.hung]
+                {
+                    *mask &= !bit;
+                }
+            }
             EventKind::PeriodBegan { period } => self.period = Some(period),
             EventKind::WriteAccepted { write: Write { period: Some(period), .. }, .. }
             | EventKind::JobSkipped { period, reason: SkipReason::FixedDelay } => {

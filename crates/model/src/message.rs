@@ -3,7 +3,9 @@
 use super::event::{MessageTopic, Write};
 use super::fact::MessageHeader;
 use super::fault::Route;
-use super::node::{Attempt, ClientId, LockValue, Node, Period, Token, Version};
+use super::node::{
+    Attempt, ClientId, Generation, LockValue, Node, Period, ProcessId, Token, Version,
+};
 use super::time::{Duration, Time};
 use crate::counter::counters;
 
@@ -14,6 +16,8 @@ pub struct Envelope {
     pub from: Node,
     /// The recipient.
     pub to: Node,
+    /// Which process of the client sent the message, or is meant to receive it.
+    pub generation: Generation,
     /// The payload.
     pub message: Message,
 }
@@ -21,6 +25,16 @@ pub struct Envelope {
 counters!(Envelope { message });
 
 impl Envelope {
+    /// Returns the process at the client's end, or `None` if no client is at either end.
+    pub fn process(&self) -> Option<ProcessId> {
+        match (self.from, self.to) {
+            (Node::Client(client), _) | (_, Node::Client(client)) => {
+                Some(ProcessId { client, generation: self.generation })
+            }
+            _ => None,
+        }
+    }
+
     /// Returns the header of the message, given the current attempt of each client, or `None` if no
     /// client is at either end.
     pub fn header(&self, attempts: &[Attempt; ClientId::MAX]) -> Option<MessageHeader> {

@@ -1,6 +1,7 @@
 //! Monitors a run for one violation, so that a search can stop as soon as the result is known.
 
 use super::event::{Event, EventKind, Observer};
+use super::fault::Fault;
 use super::node::{ClientId, ClientSet};
 use super::outcome::{RunEnd, RunEndReason};
 use super::outcome_tracker::OutcomeTracker;
@@ -53,7 +54,8 @@ impl PropertyMonitor {
             property,
             is_possible: property.applies_to(setup.workload.kind()),
             client_count: setup.clients.count().into(),
-            can_write_later: !setup.workload.is_single_tenure(),
+            can_write_later: !setup.workload.is_single_tenure()
+                || setup.faults.iter().any(Fault::restarts_client),
             has_skipped_steps: false,
             acquired: ClientSet::default(),
             write_sent: ClientSet::default(),
@@ -116,7 +118,7 @@ impl PropertyMonitor {
     fn only_latest_holder_remains(&self) -> bool {
         let mut remaining = ClientId::first(self.client_count as usize)
             .filter(|client| !self.finished.contains(*client));
-        remaining.next().is_none_or(|last| !self.tracker.is_superseded(last))
+        remaining.next().is_none_or(|last| !self.tracker.is_superseded(self.tracker.process(last)))
             && remaining.next().is_none()
     }
 

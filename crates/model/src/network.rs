@@ -94,6 +94,12 @@ impl Network {
         }
     }
 
+    /// Gives a client's new process connections of its own, to the lock servers and to storage.
+    pub fn restart(&mut self, client: ClientId) {
+        self.reconnect(client);
+        self.last_arrivals.retain(|&(from, to, _)| ![from, to].contains(&Node::Client(client)));
+    }
+
     /// Gives every client a new long-lived connection.
     pub fn reconnect_all(&mut self) {
         self.broken_connections.take_silent(None);

@@ -53,6 +53,54 @@ impl Serialize for ClientId {
     }
 }
 
+/// The number of times that a client has restarted, which tells its processes apart.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default, Serialize)]
+pub struct Generation(u8);
+
+impl Generation {
+    /// The generation of the process with which a client begins a run.
+    pub const FIRST: Generation = Generation(0);
+
+    /// Returns the generation after this one.
+    pub fn next(self) -> Generation {
+        Generation(self.0.saturating_add(1))
+    }
+}
+
+/// The identifier of one process of a client. Sessions, keys and connections belong to a process,
+/// while partitions and clocks belong to its client.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub struct ProcessId {
+    /// The client on whose host the process runs.
+    pub client: ClientId,
+    /// The position of the process among those of its client.
+    pub generation: Generation,
+}
+
+impl ProcessId {
+    /// Returns the process with which `client` begins a run.
+    pub const fn first(client: ClientId) -> ProcessId {
+        ProcessId { client, generation: Generation::FIRST }
+    }
+
+    /// Returns whether this is a process that the same client ran before `other`.
+    pub fn precedes(self, other: ProcessId) -> bool {
+        self.client == other.client && self.generation < other.generation
+    }
+
+    /// Iterates over this process and the earlier ones of its client, latest first.
+    pub(crate) fn with_predecessors(self) -> impl Iterator<Item = ProcessId> {
+        (0..=self.generation.0)
+            .rev()
+            .map(move |count| ProcessId { generation: Generation(count), ..self })
+    }
+
+    /// Returns a small index that no other process has.
+    pub(crate) fn index(self) -> usize {
+        usize::from(self.generation.0) * ClientId::MAX + self.client.index()
+    }
+}
+
 /// A set of clients.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct ClientSet(u8);
@@ -182,14 +230,15 @@ impl fmt::Display for Version {
 
 /// The random value that a Redis or Redlock client stores under the lock key.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
-pub struct LockValue(u16);
+pub struct LockValue(u16, Generation);
 
 impl LockValue {
     /// Creates a value from random `bits`. The low three bits are replaced with the client's index,
-    /// so two clients never have the same value. Real implementations avoid collisions with much
-    /// longer values, which would not fit in the diagram.
-    pub fn new(bits: u16, client: ClientId) -> LockValue {
-        LockValue(bits & !7 | u16::from(client.0))
+    /// so two clients never have the same value, and the values of a client's processes differ even
+    /// if their bits agree. Real implementations avoid collisions with much longer values, which
+    /// would not fit in the diagram.
+    pub fn new(bits: u16, process: ProcessId) -> LockValue {
+        LockValue(bits & !7 | u16::from(process.client.0), process.generation)
     }
 }
 

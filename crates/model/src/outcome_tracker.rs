@@ -2,24 +2,23 @@
 
 use super::event::{AbortReason, Event, EventKind, Observer, RejectReason, Write};
 use super::liveness::LivenessTracker;
-use super::node::{ClientId, Period, Token, Version};
+use super::node::{ClientId, ClientSet, Generation, Period, ProcessId, Token, Version};
 use super::outcome::{Outcome, RunEnd, StorageGuarantee};
 use super::time::{Duration, Time};
+use super::workload::WorkloadKind;
 
 /// The tracked state of one client.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 struct ClientState {
+    /// The generation of the client's latest process, which the other fields describe.
+    generation: Generation,
     requested_at: Option<Time>,
     token: Option<Token>,
     believes: bool,
     has_local_lease: bool,
-    holds: bool,
     dead: bool,
     /// The job period of the client's latest scheduled run.
     period: Option<Period>,
-    /// The sequence number of the client's latest grant of the lock. Grants to all clients are
-    /// numbered from 1, and zero means that the client has never held the lock.
-    tenure: u32,
 }
 
 /// The anomalies that are present at one instant.
@@ -40,6 +39,11 @@ pub(super) struct Overlaps {
 pub struct OutcomeTracker {
     now: Time,
     clients: [ClientState; ClientId::MAX],
+    /// The holder according to the service.
+    holder: Option<ProcessId>,
+    /// The sequence number of the latest grant of the lock to each process, by
+    /// [`ProcessId::index`]. Grants are numbered from 1, and zero stands for none.
+    tenures: Vec<u32>,
     tenure_count: u32,
     liveness: LivenessTracker,
     is_token_reused: bool,
@@ -47,7 +51,9 @@ pub struct OutcomeTracker {
     /// prevent that, because each period has its own.
     has_cross_period_overlap: bool,
     version: Version,
-    /// The `tenure` number of the client that wrote the stored value, as of that write.
+    /// For single updates, each version of the file with the clients whose line it has.
+    files: Vec<(Version, ClientSet)>,
+    /// The tenure number of the process that wrote the stored value, as of that write.
     stored_tenure: u32,
     /// The wait time of each client that acquired the lock, in acquisition order.
     waits: [Option<(ClientId, Duration)>; ClientId::MAX],
@@ -93,7 +99,9 @@ impl OutcomeTracker {
             belief: count(|client| client.believes) > 1,
             work: self.liveness.working_mask().count_ones() > 1,
             lease: count(|client| client.has_local_lease) > 1,
-            held_by_dead: count(|client| client.holds && client.dead) > 0,
+            held_by_dead: self.holder.is_some_and(|holder| {
+                self.clients[holder.client.index()].dead || holder != self.process(holder.client)
+            }),
         }
     }
 
@@ -124,15 +132,26 @@ impl OutcomeTracker {
         self.version
     }
 
-    /// Returns whether a write from `client` would be late if it arrived now.
-    pub fn is_late(&self, client: ClientId) -> bool {
-        let state = self.clients[client.index()];
-        !state.has_local_lease && !state.holds
+    /// Returns the latest process of `client`.
+    pub fn process(&self, client: ClientId) -> ProcessId {
+        ProcessId { client, generation: self.clients[client.index()].generation }
     }
 
-    /// Returns whether `client` holds the lock according to the service.
+    /// Returns whether a write from `sender` would be late if it arrived now.
+    pub fn is_late(&self, sender: ProcessId) -> bool {
+        let has_lease =
+            sender == self.process(sender.client) && self.has_local_lease(sender.client);
+        !has_lease && self.holder != Some(sender)
+    }
+
+    /// Returns the process that holds the lock according to the service.
+    pub fn holder(&self) -> Option<ProcessId> {
+        self.holder
+    }
+
+    /// Returns whether the latest process of `client` holds the lock according to the service.
     pub fn holds(&self, client: ClientId) -> bool {
-        self.clients[client.index()].holds
+        self.holder == Some(self.process(client))
     }
 
     /// Returns whether `client` believes that it holds the lock.
@@ -145,17 +164,40 @@ impl OutcomeTracker {
         self.clients[client.index()].has_local_lease
     }
 
-    /// Returns whether the stored value was written by a client that held the lock after `client`
-    /// did. Always false if `client` never held the lock.
-    pub(crate) fn is_superseded(&self, client: ClientId) -> bool {
-        let tenure = self.clients[client.index()].tenure;
+    /// Returns whether the stored value was written by a process that held the lock after `process`
+    /// did. Always false if `process` never held the lock.
+    pub(crate) fn is_superseded(&self, process: ProcessId) -> bool {
+        let tenure = self.tenure(process);
         tenure > 0 && self.stored_tenure > tenure
     }
 
-    /// Returns whether a write from `client`, if accepted now, would be late and overwrite a later
-    /// holder's value.
-    pub(crate) fn overwrites(&self, client: ClientId) -> bool {
-        self.is_late(client) && self.is_superseded(client)
+    fn tenure(&self, process: ProcessId) -> u32 {
+        self.tenures.get(process.index()).copied().unwrap_or_default()
+    }
+
+    fn begin_tenure(&mut self, holder: ProcessId) {
+        self.holder = Some(holder);
+        self.tenure_count += 1;
+        if self.tenures.len() <= holder.index() {
+            self.tenures.resize(holder.index() + 1, 0);
+        }
+        self.tenures[holder.index()] = self.tenure_count;
+    }
+
+    /// Records the file that `write` makes, and returns whether it replaces only updates that it has
+    /// itself. A restarted client can repeat its single update, and nothing is lost with that copy.
+    fn record_file(&mut self, write: Write, version: Version) -> bool {
+        if write.workload != WorkloadKind::Update {
+            return false;
+        }
+        let lines_of = |wanted: Version| {
+            let file = self.files.iter().find(|(version, _)| *version == wanted);
+            file.map(|(_, lines)| *lines).unwrap_or_default()
+        };
+        let (mut lines, replaced) = (lines_of(write.base_version), lines_of(self.version));
+        lines.insert(write.client);
+        self.files.push((version, lines));
+        write.base_version < self.version && lines.union(replaced) == lines
     }
 
     fn advance(&mut self, to: Time) {
@@ -182,20 +224,19 @@ impl OutcomeTracker {
     }
 
     fn record_accepted_write(&mut self, write: Write, version: Version) {
+        let sender = write.sender();
+        let is_late = self.is_late(sender);
         self.outcome.accepted += 1;
+        self.outcome.late_accepted += u32::from(is_late);
         if let Some(period) = write.period {
             self.outcome.duplicates += u32::from(!self.liveness.completed_periods.insert(period));
-        } else if write.base_version < self.version {
-            self.outcome.lost_updates += 1;
+        } else if !self.record_file(write, version) {
+            self.outcome.lost_updates += u32::from(write.base_version < self.version);
+            self.outcome.overwritten += u32::from(is_late && self.is_superseded(sender));
         }
-        if self.is_late(write.client) {
-            self.outcome.late_accepted += 1;
-        }
-        if write.period.is_none() && self.overwrites(write.client) {
-            self.outcome.overwritten += 1;
-        }
+
         self.outcome.stored = Some(write.client);
-        self.stored_tenure = self.clients[write.client.index()].tenure;
+        self.stored_tenure = self.tenure(sender);
         self.version = version;
     }
 
@@ -203,7 +244,7 @@ impl OutcomeTracker {
         self.outcome.rejected += 1;
         self.outcome.fenced += u32::from(matches!(reason, RejectReason::StaleToken { .. }));
         self.outcome.deduplicated += u32::from(reason == RejectReason::Duplicate);
-        if self.is_late(write.client) {
+        if self.is_late(write.sender()) {
             self.outcome.late_rejected += 1;
         } else {
             self.outcome.conflicts += 1;
@@ -243,10 +284,18 @@ impl Observer for OutcomeTracker {
                 EventKind::Renewed { until } => client.has_local_lease = until > event.at,
                 EventKind::Crashed | EventKind::ShutDown { releases: false } => client.dead = true,
                 EventKind::Aborted { reason: AbortReason::SteppedDown } => {
-                    self.outcome.stepdowns += u32::from(client.holds)
+                    self.outcome.stepdowns += u32::from(self.holder == Some(event.process_of(id)))
                 }
                 EventKind::Retrying | EventKind::JobDue { .. } => {
                     client.requested_at = None;
+                    self.outcome.dropped.retain(|dropped| *dropped != id);
+                }
+                EventKind::Restarted => {
+                    *client = ClientState {
+                        generation: event.generation,
+                        token: client.token,
+                        ..ClientState::default()
+                    };
                     self.outcome.dropped.retain(|dropped| *dropped != id);
                 }
                 EventKind::Aborted { reason } if reason.was_waiting() => {
@@ -256,14 +305,13 @@ impl Observer for OutcomeTracker {
             }
         }
         match event.kind {
-            EventKind::Granted { client, .. } => {
-                self.tenure_count += 1;
-                let state = &mut self.clients[client.index()];
-                state.holds = true;
-                state.tenure = self.tenure_count;
+            EventKind::Granted { client, .. } | EventKind::LockInherited { client } => {
+                self.begin_tenure(event.process_of(client))
             }
-            EventKind::StaleLockRestored { client } => self.clients[client.index()].holds = true,
-            EventKind::LockEnded { client, .. } => self.clients[client.index()].holds = false,
+            EventKind::StaleLockRestored { client } => self.holder = Some(event.process_of(client)),
+            EventKind::LockEnded { client, .. } => {
+                self.holder.take_if(|holder| holder.client == client);
+            }
             EventKind::WriteAccepted { write, version } => {
                 self.record_accepted_write(write, version)
             }

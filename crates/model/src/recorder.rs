@@ -11,7 +11,7 @@ use crate::event::{
 };
 use crate::fact::{Effect, Fact, Lease, LeaseOrigin, MessageFate, MessageHeader};
 use crate::fault::{Extent, Fault, FaultKind, OutageMode, Route, Target};
-use crate::node::{Attempt, ClientId, Node};
+use crate::node::{Attempt, ClientId, Generation, Node, ProcessId};
 use crate::protocol::Protocol;
 use crate::service::ServiceProfile;
 use crate::setup::Setup;
@@ -49,6 +49,9 @@ struct StartedFault {
 
 #[derive(Clone, Copy, Default)]
 struct ClientRecord {
+    /// The generation of the client's latest process, and when that started.
+    generation: Generation,
+    started_at: Time,
     read_served_at: Time,
     lease_observed_at: Time,
     /// The number of streaks before the client's current attempt.
@@ -63,6 +66,9 @@ impl Observer for Recorder {
     fn observe(&mut self, event: Event) {
         self.begin_effect(&event);
         self.end_effects(&event);
+        if let (EventKind::Restarted, Some(client)) = (event.kind, event.client()) {
+            self.replace_process(client, &event);
+        }
 
         let index = self.events.len();
         let announcement = self.announcement.take();
@@ -135,8 +141,8 @@ impl Observer for Recorder {
             Fact::DenialIgnored(client) => self.ignore_denial(at, client),
             Fact::ReleaseRetried(client) => self.retry_release(at, client),
             Fact::LeaseBegan(lease) => self.begin_lease(lease),
-            Fact::KeyExpiryScheduled(server, client, until) => {
-                self.causes.deadlines.push(LeaseDeadline { client, server, set_at: at, until })
+            Fact::KeyExpiryScheduled(server, owner, until) => {
+                self.causes.deadlines.push(LeaseDeadline { owner, server, set_at: at, until })
             }
             Fact::LeaseRolledBack(until) => self.rolled_back_to = Some(until),
             Fact::LeaseObserved(client) => self.clients[client.index()].lease_observed_at = at,
@@ -178,6 +184,14 @@ impl Recorder {
 
     fn attempt_of(&self, client: ClientId) -> Option<Attempt> {
         self.events.iter().rfind(|event| event.client() == Some(client))?.attempt
+    }
+
+    /// Forgets the faults that were still waiting for a process that `restart` replaces.
+    fn replace_process(&mut self, client: ClientId, restart: &Event) {
+        self.armed.retain(|armed| armed.fault.target != Target::Client(client));
+        let record = &mut self.clients[client.index()];
+        record.generation = restart.generation;
+        record.started_at = restart.at;
     }
 
     fn ignore_denial(&mut self, at: Time, client: ClientId) {
@@ -327,7 +341,8 @@ impl Recorder {
         if let Some(kind) = deferred {
             cause = cause.or(self.fire(at, index, &|StartedFault { fault, at: since, .. }| {
                 (fault.kind, fault.target.client()) == (kind, event.client())
-                    && fault.extent.duration().is_none_or(|duration| at <= *since + duration)
+                    && (fault.restarts_client()
+                        || fault.extent.duration().is_none_or(|duration| at <= *since + duration))
             }));
         }
 
@@ -347,8 +362,17 @@ impl Recorder {
         while let Some(index) = self.effects.iter().position(|open| is_over(&self.causes, open)) {
             let (effect, id) = self.effects.remove(index);
             self.last_ended = Some(id);
-            // A split brain lasts as long as its partition, whenever its election is over.
-            if (effect, self.causes[id].fault.kind) != (Effect::Election, FaultKind::SplitBrain) {
+            let ObservedFault { fault, span, .. } = self.causes[id];
+            let keeps_span = match effect {
+                // A split brain lasts as long as its partition, whenever its election is over.
+                Effect::Election => fault.kind == FaultKind::SplitBrain,
+                // These can be over without an event, while their process is dead.
+                Effect::Pause(_) | Effect::Hang(_) => {
+                    event.kind == EventKind::Restarted && span.to < event.at
+                }
+                _ => false,
+            };
+            if !keeps_span {
                 self.end_fault(id, event.at);
             }
         }
@@ -452,10 +476,10 @@ impl Recorder {
         }
     }
 
-    fn last_period(&mut self, client: ClientId, server: Node) -> Option<&mut LeasePeriod> {
+    fn last_period(&mut self, owner: ProcessId, server: Node) -> Option<&mut LeasePeriod> {
         let mut periods = self.causes.leases.iter_mut();
         periods.rfind(|period| {
-            (period.lease.client, Node::Server(period.lease.server)) == (client, server)
+            (period.lease.owner(), Node::Server(period.lease.server)) == (owner, server)
         })
     }
 
@@ -465,7 +489,7 @@ impl Recorder {
         if lease.origin != LeaseOrigin::Restart {
             self.rolled_back_to = None;
             self.causes.leases.push(LeasePeriod { lease, until, restarted_by: None });
-        } else if let Some(period) = self.last_period(lease.client, Node::Server(lease.server)) {
+        } else if let Some(period) = self.last_period(lease.owner(), Node::Server(lease.server)) {
             period.restarted_by = recovery;
         }
 
@@ -475,8 +499,8 @@ impl Recorder {
             // A key's server reports its deadline, and a connection has none.
             (Protocol::Keys(_) | Protocol::Connection(_), _) => return,
         };
-        let Lease { client, server, from: set_at, .. } = lease;
-        self.causes.deadlines.push(LeaseDeadline { client, server, set_at, until });
+        let Lease { server, from: set_at, .. } = lease;
+        self.causes.deadlines.push(LeaseDeadline { owner: lease.owner(), server, set_at, until });
     }
 
     fn end_lock(
@@ -486,7 +510,7 @@ impl Recorder {
         reason: LockEndReason,
         announcement: Option<Fact>,
     ) {
-        let mut period = self.last_period(holder, event.actor).copied();
+        let mut period = self.last_period(event.process_of(holder), event.actor).copied();
         let claimant =
             if let Some(Fact::ExpiryClaimed(client)) = announcement { Some(client) } else { None };
         if let (Some(period), Some(waiter)) = (&mut period, claimant) {
@@ -523,10 +547,15 @@ impl Recorder {
             .find(|fault| fault.is_outage() && fault.span.contains(due))
             .map(|outage| outage.id);
         let lease_end = period.map_or(event.at, |period| period.until.min(event.at));
-        let holder_activity = self
-            .causes
-            .activity_before(holder, lease_end)
-            .map_or(Activity::Idle, |last| last.activity);
+        let latest = self.clients[holder.index()];
+        let holder_activity =
+            if event.generation < latest.generation && latest.started_at < lease_end {
+                Activity::Dead
+            } else {
+                self.causes
+                    .activity_before(holder, lease_end)
+                    .map_or(Activity::Idle, |last| last.activity)
+            };
         self.causes.lock_ends.push(LockEndCause {
             holder_activity,
             event: self.events.len(),
@@ -608,6 +637,14 @@ fn effect_begun_by(event: &Event) -> Option<Effect> {
 fn ends(event: &Event, effect: Effect) -> bool {
     let is = |kind, actor| event.kind == kind && event.actor == actor;
     match effect {
+        Effect::Pause(client)
+        | Effect::Hang(client)
+        | Effect::Exit(client)
+        | Effect::Leak(client)
+            if is(EventKind::Restarted, Node::Client(client)) =>
+        {
+            true
+        }
         Effect::Pause(client) => is(EventKind::Resumed, Node::Client(client)),
         Effect::Hang(client) => is(EventKind::HangEnded, Node::Client(client)),
         Effect::Partition(client, server) => {

@@ -15,7 +15,7 @@ use super::node::ClientId;
 use super::outcome::StorageGuarantee;
 use super::protocol::{
     ClientConnection, ClientRules, ConnectionPolicy, LockOptions, Protocol, RecordRules,
-    ReleaseTimeout, RenewalRetry, SilenceTimeout, resend_interval, round_trip_timeout,
+    ReleaseTimeout, RenewalRetry, SilenceTimeout, StaleGrant, resend_interval, round_trip_timeout,
 };
 use super::random::Backoff;
 use super::service::{Service, ServiceProfile};
@@ -513,6 +513,8 @@ impl Setup {
         let last_reply =
             deadline.saturating_sub(rules.deadline_margin) + round_trip_timeout(self.max_latency());
         let retry_window = last_reply.max(self.renewal_timeout()).min(deadline);
+        // All clients run the same application, although a scenario can make client A an exception.
+        let application = self.clients[ClientId::B];
         LockOptions {
             lease: self.granted_lease(),
             is_blocking: !workload.is_scheduled(),
@@ -520,6 +522,14 @@ impl Setup {
             holds_until_canceled: workload.is_leader(),
             releases_on_cancel: self.releases_at_shutdown,
             renews: self.clients[id].renewal != RenewalPolicy::Never,
+            checks_validity: match self.client_rules.keys().stale_grant {
+                StaleGrant::Rejected => true,
+                StaleGrant::Accepted => false,
+                StaleGrant::LeftToApplication => {
+                    application.renewal != RenewalPolicy::Never
+                        && application.abort == AbortPolicy::OnLocalExpiry
+                }
+            },
             renewal_interval: self.renewal_interval(),
             renewal_deadline: self.renewal_deadline().and(Some(retry_window)),
             late_reply_grace: rules

@@ -220,7 +220,9 @@ impl Storage {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::node::{Generation, ProcessId};
     use crate::time::Time;
+    use crate::workload::WorkloadKind;
 
     const FENCING: StorageCheck =
         StorageCheck::Fencing { on_reads: true, validates_with_service: false };
@@ -228,8 +230,17 @@ mod tests {
     const LOW_TOKEN: Token = Token::FIRST;
 
     fn write(client: ClientId, token: Token, base_version: Version) -> Write {
-        let value = Some(LockValue::new(0, client));
-        Write { client, token: Some(token), value, base_version, sent_at: Time::ZERO, period: None }
+        let value = Some(LockValue::new(0, ProcessId::first(client)));
+        Write {
+            client,
+            generation: Generation::FIRST,
+            workload: WorkloadKind::Update,
+            token: Some(token),
+            value,
+            base_version,
+            sent_at: Time::ZERO,
+            period: None,
+        }
     }
 
     fn write_rejection(storage: &mut Storage, write: Write) -> Option<RejectReason> {

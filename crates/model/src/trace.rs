@@ -230,7 +230,9 @@ impl SpanBuilder {
                     ..
                 } => self.end(SpanKind::Waiting, client, at),
                 EventKind::Paused { .. } => self.begin(SpanKind::Pause, client, at),
-                EventKind::Resumed | EventKind::Crashed => self.end(SpanKind::Pause, client, at),
+                EventKind::Resumed | EventKind::Crashed | EventKind::Restarted => {
+                    self.end(SpanKind::Pause, client, at)
+                }
                 _ => {}
             }
         }

@@ -1,7 +1,7 @@
-//! What-if runs, which show what a fault or a rule costs or prevents.
+//! What-if runs, which show what a rule costs or prevents.
 
 use super::budget::StepBudget;
-use super::outcome::{Outcome, RunEnd, RunEndReason};
+use super::outcome::{Outcome, RunEnd};
 use super::outcome_tracker::OutcomeTracker;
 use super::protocol::{ClientConnection, ClientRules, LockOptions, RenewalRetry};
 use super::setup::{AbortPolicy, ClientSetup, Setup};
@@ -39,26 +39,5 @@ impl World {
         // The current state persists until the next event.
         let at = if self.next_event_time().is_some() { until } else { end.at };
         tracker.finish(RunEnd { at, ..end })
-    }
-
-    /// Returns the total time between `from` and `to` in which a live client wants to work but none
-    /// is working. The world must be in its initial state.
-    pub fn downtime_between(mut self, from: Time, to: Time, budget: &StepBudget) -> Duration {
-        let mut tracker = OutcomeTracker::default();
-        let mut downtime = Duration::ZERO;
-        loop {
-            let next = match self.next_event_time() {
-                Some(at) => at.min(to),
-                // A finished run adds no further downtime, unless it is deadlocked.
-                None if self.run_end().ending == RunEndReason::Deadlock => to,
-                None => return downtime,
-            };
-            if tracker.downtime_since().is_some() {
-                downtime += next.since(self.now().max(from));
-            }
-            if next == to || !budget.step(&mut self, &mut tracker) {
-                return downtime;
-            }
-        }
     }
 }

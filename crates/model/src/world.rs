@@ -31,7 +31,7 @@ use super::fact::Fact;
 use super::fault::Start;
 use super::message::{Envelope, Message};
 use super::network::Network;
-use super::node::{Attempt, ClientId, Node, Period, ServerId};
+use super::node::{Attempt, ClientId, Generation, Node, Period, ProcessId, ServerId};
 use super::protocol::{LockClient, LockOptions, LockService};
 use super::random::Random;
 use super::service::ServiceProfile;
@@ -67,6 +67,7 @@ pub struct World {
     storage: Storage,
     clients: Vec<Client>,
     attempts: [Attempt; ClientId::MAX],
+    generations: [Generation; ClientId::MAX],
     progress: WorkloadProgress,
     outages: ActiveOutages,
     /// The number of steps taken so far.
@@ -125,6 +126,7 @@ impl World {
             outages: ActiveOutages::default(),
             steps: 0,
             attempts: [Attempt::FIRST; ClientId::MAX],
+            generations: [Generation::FIRST; ClientId::MAX],
             clients: Vec::with_capacity(clients.into()),
         };
 
@@ -192,13 +194,17 @@ impl World {
                 self.with_actors(observer, |actors, context| actors.reconnect(client, context));
             }
             ScheduledEvent::MessageArrives(envelope) => self.deliver(envelope, observer),
-            ScheduledEvent::LeaseCheck(server, client) => {
+            ScheduledEvent::LeaseCheck(server, owner) => {
                 self.with_actors(observer, |actors, context| {
-                    actors.service.check_expiry(server, client, context);
+                    actors.service.check_expiry(server, owner, context);
                 })
             }
             ScheduledEvent::LockDelayCheck => self.with_actors(observer, |actors, context| {
-                actors.service.check_expiry(ServerId::FIRST, ClientId::A, context);
+                actors.service.check_expiry(
+                    ServerId::FIRST,
+                    ProcessId::first(ClientId::A),
+                    context,
+                );
             }),
             ScheduledEvent::PeriodBegins(period) => self.begin_period(period, observer),
             ScheduledEvent::ClientTimer(client, Timer::Acquire) => self.poll(client, observer),
@@ -220,6 +226,17 @@ impl World {
 
     fn profile(&self) -> &ServiceProfile {
         &self.config.profile
+    }
+
+    /// Returns the latest process of `client`.
+    fn process(&self, client: ClientId) -> ProcessId {
+        ProcessId { client, generation: self.generations[client.index()] }
+    }
+
+    /// Returns the client that holds the lock, unless one of its earlier processes has left it behind.
+    fn current_holder(&self) -> Option<ClientId> {
+        let holder = self.service.holder()?;
+        if holder == self.process(holder.client) { Some(holder.client) } else { None }
     }
 
     fn begin_period(&mut self, period: Period, observer: &mut dyn Observer) {
@@ -261,7 +278,9 @@ impl World {
         if let Err(effect) = self.network.deliver(&envelope) {
             return self.with_actors(observer, |_, context| context.drop_message(envelope, effect));
         }
-        let Envelope { from, to, message } = envelope;
+        let Envelope { from, to, message, .. } = envelope;
+        let Some(process) = envelope.process() else { return };
+        let is_current = process == self.process(process.client);
         if self.is_delayed_write(&message, self.now) {
             self.restart_settling();
         }
@@ -273,7 +292,11 @@ impl World {
         match (to, from) {
             (Node::Client(id), _) => {
                 self.with_client(id, observer, |client, context| {
-                    client.receive(from, message, context)
+                    if is_current {
+                        client.receive(from, message, context)
+                    } else {
+                        client.receive_orphaned(process, message, context)
+                    }
                 });
             }
             (Node::Server(server), Node::Client(client)) => {
@@ -281,10 +304,12 @@ impl World {
                     let Message::Request { request, sent_at } = message else { return };
                     match actors.outages.mode() {
                         None => {
-                            if message.topic() == MessageTopic::Request {
+                            if is_current && message.topic() == MessageTopic::Request {
                                 context.report(Fact::RequestArrived(client));
                             }
-                            actors.service.handle_request(server, client, request, sent_at, context)
+                            actors
+                                .service
+                                .handle_request(server, process, request, sent_at, context)
                         }
                         Some(mode) => actors.fail_request(mode, envelope, context),
                     }
@@ -293,12 +318,12 @@ impl World {
             (Node::Storage, _) => self.with_actors(observer, |actors, context| match message {
                 Message::Read { token, value, attempt } => {
                     let (value, version) = actors.storage.read(token, value);
-                    if let Node::Client(reader) = from {
-                        context.report(Fact::ReadServed(reader));
+                    if is_current {
+                        context.report(Fact::ReadServed(process.client));
                     }
-                    context.send(
+                    context.send_to(
                         Node::Storage,
-                        from,
+                        process,
                         Message::ReadReply { attempt, value, version },
                     );
                 }
@@ -343,6 +368,7 @@ impl World {
             event_queue: &mut self.event_queue,
             faults: &mut self.faults,
             attempts: &mut self.attempts,
+            generations: &mut self.generations,
             observer,
         };
         let mut actors = Actors {
@@ -375,6 +401,7 @@ impl Actors<'_> {
     /// Passes a write to storage and sends the reply. If the write needs the lock service and cannot
     /// reach it, the write is blocked instead.
     fn write(&mut self, write: Write, context: &mut Context) {
+        let sender = write.sender();
         let client = write.client;
         let is_partitioned = context.network.blocks_write(client, self.config.setup.check);
         let is_valid = if is_partitioned || self.outages.mode().is_some() {
@@ -385,11 +412,11 @@ impl Actors<'_> {
         let Some(verdict) = self.storage.write(write, is_valid) else {
             let reason =
                 if is_partitioned { WriteBlockReason::Partition } else { WriteBlockReason::Outage };
-            context.emit(Node::Storage, EventKind::WriteBlocked { client, reason });
+            context.emit_about(sender, Node::Storage, EventKind::WriteBlocked { client, reason });
             return;
         };
-        context.emit(Node::Storage, verdict);
+        context.emit_about(sender, Node::Storage, verdict);
         let accepted = matches!(verdict, EventKind::WriteAccepted { .. });
-        context.send(Node::Storage, Node::Client(client), Message::WriteReply { accepted });
+        context.send_to(Node::Storage, sender, Message::WriteReply { accepted });
     }
 }

@@ -64,7 +64,9 @@ fn variation_label(variation: Variation, run: &Resolved) -> ButtonLabel {
         Variation::ResumeInFencingGap => button("What if A resumes before B writes?", &after),
         Variation::SwitchToEtcd => button("What about etcd?", "it persists the lock"),
         Variation::RevokeSession => button("What if A’s session is revoked?", "A is not notified"),
-        Variation::PauseInsteadOfCrash => button("What if A comes back?", ""),
+        Variation::RestartAfterCrash => {
+            button("What if A comes back?", "it restarts as a new process")
+        }
         Variation::DefaultPause => button("What if A pauses?", ""),
     }
 }

@@ -10,10 +10,17 @@ mod remedies;
 pub use button::{ButtonLabel, button_label};
 pub use follow_up::{FollowUp, FollowUpAction, Suggestion};
 use locksim_analysis::Run;
-use locksim_model::{ClientId, Duration, OutcomeClass, ServiceKind, StorageCheckKind};
+use locksim_model::{
+    ClientId, Duration, Extent, Fault, FaultKind, OutcomeClass, ServiceKind, StorageCheckKind,
+    Target,
+};
 use locksim_params::{Params, Resolved, Scenario, presets};
 pub use offer::{Action, Offer, Progress};
 pub use remedies::{Benefit, RemedyKind};
+
+/// How long A is down in the suggested restart. It is back before a usual lease has expired, so the run
+/// shows that it waits for its own lock.
+const RESTART_DELAY: Duration = Duration::from_secs(2);
 
 /// The suggestion that follows a run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -44,8 +51,8 @@ pub enum Variation {
     SwitchToEtcd,
     /// Client A's session is revoked.
     RevokeSession,
-    /// Client A pauses instead of crashing.
-    PauseInsteadOfCrash,
+    /// Client A restarts after its crash.
+    RestartAfterCrash,
     /// Client A pauses, as in the default run.
     DefaultPause,
 }
@@ -144,7 +151,10 @@ fn step_after_update(run: &Run) -> NextStep {
     if is_protected {
         NextStep::Lesson
     } else if a.crashed_at.is_some() {
-        NextStep::NewRun(Variation::PauseInsteadOfCrash, default)
+        match restart_run(run) {
+            Some(restart) => NextStep::NewRun(Variation::RestartAfterCrash, restart),
+            None => NextStep::NewRun(Variation::DefaultPause, default),
+        }
     } else if params.scenario == Scenario::Pause {
         NextStep::ExtendFault
     } else if !a.pauses.is_empty() {
@@ -152,6 +162,22 @@ fn step_after_update(run: &Run) -> NextStep {
     } else {
         NextStep::NewRun(Variation::DefaultPause, default)
     }
+}
+
+/// Returns the run in which A restarts after its crash, unless it already does or that run is not safe.
+fn restart_run(run: &Run) -> Option<Resolved> {
+    if run.restart_after(run.first_attempt(ClientId::A)).is_some() {
+        return None;
+    }
+    let with_restart = |_, fault: Fault| {
+        let is_crash =
+            (fault.kind, fault.target) == (FaultKind::Crash, Target::Client(ClientId::A));
+        Some(if is_crash { Fault { extent: Extent::For(RESTART_DELAY), ..fault } } else { fault })
+    };
+    let custom = *run.resolved.to_custom().params();
+    let restart =
+        try_simulate(Params { faults: custom.faults.filter_map(with_restart), ..custom })?;
+    if restart.trace.outcome.class() == OutcomeClass::Safe { Some(restart.resolved) } else { None }
 }
 
 /// Returns the default run for the same service.

@@ -9,23 +9,33 @@
 
 use locksim_model::fault::TargetKind;
 use locksim_model::{
-    Anchor, ClientId, Extent, Fault, FaultKind, FaultList, Route, ServerId, Setup, Start, Target,
-    Time,
+    Anchor, ClientId, Duration, Extent, Fault, FaultKind, FaultList, Route, ServerId, Service,
+    ServiceKind, Setup, Start, Target, Time,
 };
 
-use super::durations::{parse_duration, print_duration};
+use super::durations::{humanize_duration, parse_duration, print_duration};
 use super::ranges;
 use crate::Keyword;
+use crate::quoting::quotable;
+
+/// An example of a crash after which the client restarts.
+const RESTART_EXAMPLE: &str = "crash:A:1:4";
 
 /// Describes the allowed values with an example of each fault kind, as a phrase that can follow
 /// "Expected".
 pub fn describe_allowed() -> String {
-    let examples: Vec<&str> = FaultKind::ALL.iter().map(|kind| example(*kind)).collect();
+    let mut examples = Vec::new();
+    for &kind in FaultKind::ALL {
+        examples.push(example(kind));
+        if kind == FaultKind::Crash {
+            examples.push(RESTART_EXAMPLE);
+        }
+    }
     format!("{} (up to {}, separated by commas)", examples.join(", "), FaultList::MAX)
 }
 
 /// Describes the syntax of a single entry, as a short phrase that can follow "Expected".
-pub(super) fn describe_syntax() -> String {
+fn describe_syntax() -> String {
     // Inserting in order keeps a copy of the sorting algorithm out of the page's first download.
     let mut keywords: Vec<&str> = Vec::new();
     for keyword in FaultKind::ALL.iter().map(|kind| kind_keyword(*kind)) {
@@ -86,11 +96,47 @@ const SERVER: &str = "redis";
 /// The target keyword for the storage that clients write to.
 const STORAGE: &str = "storage";
 
+/// What is wrong with an entry of a fault list.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum EntryError {
+    /// It does not have the form of any fault.
+    Malformed,
+    /// It lacks the duration or amount that this kind of fault needs.
+    MissingDuration(FaultKind),
+    /// It has a duration, although this kind of fault takes none.
+    UnexpectedDuration(FaultKind),
+    /// Its start, or its offset from a point in a client's job, is out of range.
+    LateStart,
+    /// Its duration is out of range.
+    LongDuration,
+    /// The amount by which it adjusts a clock is out of range.
+    LargeAdjustment,
+}
+
+impl EntryError {
+    /// Describes what is allowed instead, as a phrase that can follow "Expected".
+    pub(super) fn describe_expected(self) -> String {
+        let at_most =
+            |noun: &str, limit| [noun, " of at most ", &humanize_duration(limit)].concat();
+        match self {
+            EntryError::Malformed => describe_syntax(),
+            EntryError::MissingDuration(kind) => {
+                let noun = if kind.is_clock_change() { "an amount" } else { "a duration" };
+                [noun, " after the start, as in ", example(kind)].concat()
+            }
+            EntryError::UnexpectedDuration(kind) => ["no duration, as in ", example(kind)].concat(),
+            EntryError::LateStart => at_most("a start", ranges::MAX_FAULT_START.since(Time::ZERO)),
+            EntryError::LongDuration => at_most("a duration", *ranges::FAULT.end()),
+            EntryError::LargeAdjustment => at_most("a clock change", *ranges::JUMP.end()),
+        }
+    }
+}
+
 /// An entry that a fault list leaves out.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Rejection<'a> {
     /// A malformed entry or one that is out of range, with its position from 1.
-    Invalid(usize, &'a str),
+    Invalid(usize, &'a str, EntryError),
     /// The first entry that no longer fits.
     OverLimit,
 }
@@ -100,9 +146,12 @@ pub fn parse(text: &str) -> (FaultList, Vec<Rejection<'_>>) {
     let mut list = FaultList::default();
     let mut rejections = Vec::new();
     for (index, entry) in text.split(',').enumerate().filter(|(_, entry)| !entry.is_empty()) {
-        let Some(fault) = parse_fault(entry).filter(ranges::is_fault_in_range) else {
-            rejections.push(Rejection::Invalid(index + 1, entry));
-            continue;
+        let fault = match parse_fault(entry) {
+            Ok(fault) => fault,
+            Err(error) => {
+                rejections.push(Rejection::Invalid(index + 1, entry, error));
+                continue;
+            }
         };
         let Some(extended) = list.with(fault) else {
             rejections.push(Rejection::OverLimit);
@@ -118,27 +167,76 @@ pub(crate) fn describe_limit() -> String {
     format!("A run can have at most {} faults.", FaultList::MAX)
 }
 
+/// Returns `fault` as it is written in the list `text`, or in its usual form if it is not from there.
+pub(crate) fn quote_entry(fault: &Fault, text: &str) -> String {
+    let entry = text.split(',').find(|entry| parse_fault(entry) == Ok(*fault));
+    entry.map_or_else(|| print_fault(fault), quotable)
+}
+
+/// Says why a run of `service` cannot have the fault `entry`, which is of this `kind`.
+pub(crate) fn describe_unsupported(entry: &str, kind: FaultKind, service: ServiceKind) -> String {
+    let is_possible = |service: &ServiceKind| {
+        !Setup::new(Service::new(*service, Duration::from_secs(5))).targets(kind).is_empty()
+    };
+    if is_possible(&service) {
+        return format!("The fault {entry} targets a client or server that is not in this run.");
+    }
+    let others: Vec<&str> =
+        ServiceKind::ALL.iter().copied().filter(is_possible).map(Keyword::keyword).collect();
+    format!(
+        "The fault {entry} is not possible with service={}. It requires one of {}.",
+        service.keyword(),
+        others.join(", ")
+    )
+}
+
 /// Parses a fault list and checks it against `setup`.
 ///
 /// # Errors
 ///
-/// Returns one message for each entry that is invalid or targets a client or server that is not
-/// part of the run.
+/// Returns one message for each entry that is invalid or is not possible in the run.
 pub fn parse_for_setup(text: &str, setup: &Setup) -> Result<FaultList, Vec<String>> {
     let (list, rejections) = parse(text);
     let invalid = rejections.iter().map(|rejection| match rejection {
-        Rejection::Invalid(position, entry) => format!("Invalid entry {position}: {entry}."),
+        // The editor shows the syntax beside its errors.
+        Rejection::Invalid(position, entry, EntryError::Malformed) => {
+            format!("Invalid entry {position}: {entry}.")
+        }
+        Rejection::Invalid(position, entry, error) => {
+            format!("Invalid entry {position}: {entry}. Expected {}.", error.describe_expected())
+        }
         Rejection::OverLimit => describe_limit(),
     });
     let missing = list.iter().filter(|fault| !setup.supports_fault(fault)).map(|fault| {
-        let fault = print_fault(fault);
-        format!("The fault {fault} targets a client or server that is not in this run.")
+        describe_unsupported(&quote_entry(fault, text), fault.kind, setup.service.kind())
     });
     let errors: Vec<String> = invalid.chain(missing).collect();
     if errors.is_empty() { Ok(list) } else { Err(errors) }
 }
 
-fn parse_fault(entry: &str) -> Option<Fault> {
+fn parse_fault(entry: &str) -> Result<Fault, EntryError> {
+    let (fault, duration) = parse_fields(entry).ok_or(EntryError::Malformed)?;
+    let fits = |extent: &&Extent| extent.amount().is_some() == duration.is_some();
+    let extent = match (fault.kind.rules().extents.iter().find(fits), duration) {
+        (Some(extent), _) => extent.with_amount(duration.unwrap_or_default()),
+        (None, Some(_)) => return Err(EntryError::UnexpectedDuration(fault.kind)),
+        (None, None) => return Err(EntryError::MissingDuration(fault.kind)),
+    };
+
+    let fault = Fault { extent, ..fault };
+    if ranges::is_fault_in_range(&fault) {
+        Ok(fault)
+    } else if !ranges::is_start_in_range(fault.start) {
+        Err(EntryError::LateStart)
+    } else if fault.kind.is_clock_change() {
+        Err(EntryError::LargeAdjustment)
+    } else {
+        Err(EntryError::LongDuration)
+    }
+}
+
+/// Parses an entry into a fault whose extent is still to be chosen, and its duration if it has one.
+fn parse_fields(entry: &str) -> Option<(Fault, Option<Duration>)> {
     let mut parts = entry.split(':');
     let keyword = parts.next()?;
     let target = parts.next()?;
@@ -158,10 +256,8 @@ fn parse_fault(entry: &str) -> Option<Fault> {
         let rules = kind.rules();
         let target =
             rules.targets.iter().find_map(|&target_kind| parse_target(target, target_kind))?;
-        let fits = |extent: &&Extent| extent.amount().is_some() == duration.is_some();
-        let extent = rules.extents.iter().find(fits)?.with_amount(duration.unwrap_or_default());
         let start = parse_start(start, target.client().unwrap_or(ClientId::A))?;
-        Some(Fault { kind, target, start, extent })
+        Some((Fault { kind, target, start, extent: Extent::Instant }, duration))
     })
 }
 
@@ -308,7 +404,7 @@ mod tests {
         assert!(invalid.is_empty(), "{invalid:?}");
         assert_eq!(print(&list), text);
         let text = "back:A:work~1:2.5,split:A:1:10,split:B:acquired,outage:service:2h:10m,hang:A:1,\
-                    hang:B:work:3,stop:A:6,revoke:A:3";
+                    hang:B:work:3,stop:A:6,revoke:A:3,crash:A:1:4,stop:B:work~1:0";
         let (list, invalid) = parse(text);
         assert!(invalid.is_empty(), "{invalid:?}");
         assert_eq!(print(&list), text);
@@ -344,11 +440,19 @@ mod tests {
 
     #[test]
     fn invalid_entries_are_reported_by_position_and_valid_entries_kept() {
-        let (list, invalid) = parse("pause:A:1:2,pause:F:1:2,nonsense,,crash:A:1:1,failover:A:1");
+        let (list, invalid) = parse("pause:A:1:2,pause:F:1:2,nonsense,,revoke:A:1:1,failover:A:1");
         assert_eq!(print(&list), "pause:A:1:2");
-        let expected =
-            [(2, "pause:F:1:2"), (3, "nonsense"), (5, "crash:A:1:1"), (6, "failover:A:1")];
-        assert_eq!(invalid, expected.map(|(position, entry)| Rejection::Invalid(position, entry)));
+        let expected = [
+            Rejection::Invalid(2, "pause:F:1:2", EntryError::Malformed),
+            Rejection::Invalid(3, "nonsense", EntryError::Malformed),
+            Rejection::Invalid(
+                5,
+                "revoke:A:1:1",
+                EntryError::UnexpectedDuration(FaultKind::Revoke),
+            ),
+            Rejection::Invalid(6, "failover:A:1", EntryError::Malformed),
+        ];
+        assert_eq!(invalid, expected);
     }
 
     #[test]
@@ -356,6 +460,13 @@ mod tests {
         let parse_list = |text| parse_for_setup(text, crate::Resolved::default().setup());
         assert!(parse_list("crash:A:1,crash:B:2").is_ok());
         let errors = |text| parse_list(text).expect_err(text);
+        assert_eq!(
+            errors("pause:A:49h:1,cr:se:1:2"),
+            [
+                "Invalid entry 1: pause:A:49h:1. Expected a start of at most 48 h.",
+                "The fault cr:se:1:2 is not possible with service=etcd. It requires one of redis, redlock.",
+            ]
+        );
         assert_eq!(
             errors("crash:A:1,crash:Z:1,crash:C:2,sleep:A:1"),
             [

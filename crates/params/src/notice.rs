@@ -2,9 +2,9 @@
 
 use std::fmt;
 
-use locksim_model::{ServiceKind, StorageCheckKind};
+use locksim_model::{FaultKind, ServiceKind, StorageCheckKind};
 
-use super::faults::{self, Rejection};
+use super::faults::{self, EntryError, Rejection};
 use super::schema::{COMPARE, STORAGE};
 use super::validation::Conflict;
 use crate::Keyword;
@@ -37,13 +37,20 @@ pub enum Notice {
         position: usize,
         /// The text of the entry, truncated if it is long.
         entry: String,
+        /// What is wrong with it.
+        error: EntryError,
     },
     /// The fault list has more entries than a run can have.
     TooManyFaults,
-    /// An entry in the fault list targets a client or server that is not part of the run.
-    MissingFaultTarget {
+    /// An entry in the fault list is not possible with the service, or targets a client or server that
+    /// is not part of the run.
+    UnsupportedFault {
         /// The text of the entry, such as `crash:C:2`.
         entry: String,
+        /// The kind of its fault.
+        kind: FaultKind,
+        /// The lock service.
+        service: ServiceKind,
     },
     /// A URL parameter appears more than once.
     DuplicateKey {
@@ -102,8 +109,8 @@ impl Notice {
 
     pub(super) fn rejected_fault(rejection: Rejection) -> Notice {
         match rejection {
-            Rejection::Invalid(position, entry) => {
-                Notice::InvalidFault { position, entry: quotable(entry) }
+            Rejection::Invalid(position, entry, error) => {
+                Notice::InvalidFault { position, entry: quotable(entry), error }
             }
             Rejection::OverLimit => Notice::TooManyFaults,
         }
@@ -132,7 +139,7 @@ impl Notice {
                 matches!(**notice, Notice::UnknownKey { .. }) || notice.is_malformed_value()
             }
             Notice::UnknownKey { .. }
-            | Notice::MissingFaultTarget { .. }
+            | Notice::UnsupportedFault { .. }
             | Notice::DuplicateKey { .. }
             | Notice::NoEffect { .. }
             | Notice::ContradictsCode { .. }
@@ -152,7 +159,7 @@ impl Notice {
             Notice::UnsupportedStorageCheck { .. } => Some(STORAGE.name),
             Notice::UnknownKey { .. }
             | Notice::InvalidFault { .. }
-            | Notice::MissingFaultTarget { .. }
+            | Notice::UnsupportedFault { .. }
             | Notice::DuplicateKey { .. }
             | Notice::NoEffect { .. }
             | Notice::ContradictsCode { .. }
@@ -176,13 +183,13 @@ impl Notice {
                 let value = if value.is_empty() { "(empty)" } else { value.as_str() };
                 format!("Invalid value for {key}: {value}. Expected {allowed}.")
             }
-            Notice::InvalidFault { position, entry } => format!(
+            Notice::InvalidFault { position, entry, error } => format!(
                 "Invalid entry {position} in faults: {entry}. Expected {}.",
-                faults::describe_syntax()
+                error.describe_expected()
             ),
             Notice::TooManyFaults => faults::describe_limit(),
-            Notice::MissingFaultTarget { entry } => {
-                format!("The fault {entry} targets a client or server that is not in this run.")
+            Notice::UnsupportedFault { entry, kind, service } => {
+                faults::describe_unsupported(entry, *kind, *service)
             }
             Notice::DuplicateKey { key } => format!("Duplicate key: {key}."),
             Notice::NoEffect { key } => format!(
@@ -253,7 +260,7 @@ impl Notice {
             Notice::UnknownKey { key, intended: Some(_) } => Some(format!("Ignoring {key}.")),
             Notice::UnknownKey { intended: None, .. }
             | Notice::InvalidFault { .. }
-            | Notice::MissingFaultTarget { .. } => Some("Ignoring it.".into()),
+            | Notice::UnsupportedFault { .. } => Some("Ignoring it.".into()),
             Notice::InvalidValue { fallback, .. } | Notice::ConflictingValue { fallback, .. } => {
                 if fallback.is_empty() {
                     None

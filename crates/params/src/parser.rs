@@ -27,6 +27,8 @@ pub struct QueryParser {
     pub query: Query,
     /// The names of the URL parameters that have been parsed so far.
     seen_keys: Vec<&'static str>,
+    /// The text of the fault list, from which a notice quotes an entry.
+    fault_text: String,
     /// The problems found so far.
     pub notices: Vec<Notice>,
 }
@@ -34,7 +36,13 @@ pub struct QueryParser {
 impl QueryParser {
     /// Creates a parser that starts from `base` and changes only the URL parameters that it parses.
     pub fn new(base: Query) -> QueryParser {
-        QueryParser { base, query: base, seen_keys: Vec::new(), notices: Vec::new() }
+        QueryParser {
+            base,
+            query: base,
+            seen_keys: Vec::new(),
+            fault_text: String::new(),
+            notices: Vec::new(),
+        }
     }
 
     /// Returns whether the parser has seen the URL parameter `key`.
@@ -58,6 +66,7 @@ impl QueryParser {
         self.mark_seen(key.name);
         if let ValueKind::Faults = key.kind {
             let (list, rejections) = faults::parse(text);
+            self.fault_text = text.into();
             (key.set)(&mut self.query, Value::Faults(list));
             self.notices.extend(rejections.into_iter().map(Notice::rejected_fault));
             return;
@@ -119,8 +128,11 @@ impl QueryParser {
                 // inherited fault only if this run uses it.
                 ValidationIssue::MissingFaultTarget(fault) => {
                     if self.has_seen("faults") || validated.scenario == Scenario::Custom {
-                        let entry = faults::print_fault(&fault);
-                        self.notices.push(Notice::MissingFaultTarget { entry });
+                        self.notices.push(Notice::UnsupportedFault {
+                            entry: faults::quote_entry(&fault, &self.fault_text),
+                            kind: fault.kind,
+                            service: validated.service,
+                        });
                     }
                 }
                 ValidationIssue::Conflict(conflict) => {

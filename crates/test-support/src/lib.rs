@@ -5,7 +5,9 @@
 //! view never recompiles the tests of the model.
 
 pub mod menus;
+mod played;
 mod random;
+mod restarts;
 pub mod sweep;
 
 use std::sync::LazyLock;
@@ -18,10 +20,12 @@ use locksim_model::{
     ClientId, Duration, Event, EventKind, OutcomeClass, Service, ServiceKind, Time, Trace,
 };
 use locksim_params::{Params, Query, Resolved, ResolvedQuery};
+pub use played::played_setups;
 pub use random::{
     Coverage, any_setups, check_with_hits, custom_setups, extreme_setups, logarithmic, long_setups,
     mixed_setups, sample, seeded, small_setups_with, update_setups, workload_setups,
 };
+pub use restarts::{restart_setups, with_restarts};
 
 /// The client that every scenario injects its fault into.
 pub const A: ClientId = ClientId::A;

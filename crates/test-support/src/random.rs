@@ -116,7 +116,9 @@ fn faults(kinds: &'static [FaultKind]) -> impl Strategy<Value = Fault> {
             Some(anchor) => Start::After { client, anchor, offset },
             None => Start::At(Time::ZERO + offset),
         };
-        Fault { kind, target, start, extent: extent.get(rules.extents).with_amount(amount) }
+        // Restarts have a strategy of their own.
+        let extents = if kind.ends_process() { &rules.extents[..1] } else { rules.extents };
+        Fault { kind, target, start, extent: extent.get(extents).with_amount(amount) }
     })
 }
 

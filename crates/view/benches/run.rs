@@ -24,8 +24,8 @@ fn simulate_and_narrate(bencher: Bencher) {
 }
 
 /// A lost update, a rejected write, a safe run, Redlock's clock jump, a duplicate job, a day of
-/// missed jobs, a failover of leaders and a split brain.
-const VERDICT_QUERIES: [&str; 8] = [
+/// missed jobs, a failover of leaders, a split brain, and each workload with four faults.
+const VERDICT_QUERIES: [&str; 11] = [
     "",
     "storage=fencing",
     "pause=3",
@@ -34,6 +34,9 @@ const VERDICT_QUERIES: [&str; 8] = [
     "workload=cron&scenario=crash&every=10m&lease=24h&service=redis",
     "workload=leader&scenario=crash",
     "service=kubernetes&workload=leader&lease=15&pause=30",
+    "work=3&clients=3&scenario=custom&faults=pause:A:1:8,jump:service:2:9,crash:B:7,outage:service:8:2",
+    "work=3&clients=3&workload=cron&scenario=custom&faults=crash:A:1,failover:service:61,pause:B:122:8,crash:B:181",
+    "work=3&clients=3&workload=leader&scenario=custom&faults=pause:A:1:2,partition:A-service:5:8,crash:B:12,failover:service:14",
 ];
 
 /// Explains a run that has already been simulated, and puts the explanation into words.

@@ -2,7 +2,7 @@
 
 import { expect, type FrameLocator, type Page, test } from "@playwright/test";
 import { Figure, openHost, SCRIPT } from "../host";
-import { COMMON_WINDOWS, diagram, expectToFit, open, pixels, WINDOWS } from "../simulator";
+import { COMMON_WINDOWS, caption, diagram, expectToFit, open, pixels, scrollsHorizontally, WINDOWS } from "../simulator";
 
 const markers = (root: Page | FrameLocator) => root.locator(".marker-button:visible");
 const shownStep = (root: Page | FrameLocator) => root.locator(".marker-step");
@@ -36,6 +36,27 @@ for (const size of COMMON_WINDOWS) {
     await expect(page.locator("html")).not.toHaveAttribute("data-playback");
     for (const marker of await markers(page).all()) await marker.focus();
     expect(await layout(page)).toEqual(before);
+  });
+}
+
+/** Five leaders in turn pause beyond their lease. */
+const EIGHT_STEPS =
+  "workload=leader&retry-work=on&work=3&storage=fencing&fence-reads=on&scenario=custom" +
+  "&faults=pause:A:1:8,pause:B:11:8,pause:A:21:8,pause:B:31:8,pause:A:41:8";
+
+for (const size of [{ width: 320, height: 568 }, ...COMMON_WINDOWS]) {
+  test(`at ${size.width} px, eight markers fit, with the verdict and the main button @layout`, async ({ page }) => {
+    await page.setViewportSize(size);
+    await open(page, EIGHT_STEPS);
+    await expect(markers(page)).toHaveCount(8);
+    await expectToFit(caption(page));
+    await expectToFit(page.locator(".dock .strip"));
+    expect(await scrollsHorizontally(page)).toBe(false);
+    for (const [index, sentence] of (await page.locator(".reason li").allTextContents()).entries()) {
+      await markers(page).nth(index).hover();
+      await expect(shownStep(page)).toHaveText(sentence);
+      await expectToFit(shownStep(page));
+    }
   });
 }
 

@@ -449,6 +449,19 @@ test("a run can be compared with another service and with the previous run", asy
   await expect(diagram(page)).toHaveAccessibleName(/Below: B’s write is lost.$/);
 });
 
+test("a crashed client comes back as a new process, whose downtime can be edited", async ({ page }) => {
+  await open(page, "scenario=crash");
+  await page.getByRole("button", { name: /What if A comes back\?/ }).click();
+  await expect(page).toHaveURL(/\?scenario=custom&faults=crash:A:work~0\.25:2$/);
+  await page.getByRole("button", { name: "Skip to the end" }).click();
+  await useTool(page, "Faults");
+  const panel = page.getByRole("region", { name: "Faults" });
+  await expect(panel.getByRole("listitem").first()).toContainText("and restarts after");
+  await panel.getByRole("textbox", { name: "Duration in seconds", exact: true }).fill("4");
+  await page.keyboard.press("Enter");
+  await expect(page).toHaveURL(/faults=crash:A:work~0\.25:4$/);
+});
+
 test("faults are shown as sentences with inline controls", async ({ page }) => {
   await open(page);
   await useTool(page, "Faults");

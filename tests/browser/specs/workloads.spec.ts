@@ -20,7 +20,7 @@ async function choose(page: Page, entry: string) {
 
 for (const [entry, failure, button, result] of [
   ["cron:late", "The email is sent twice.", "Send it once", "Each email arrives once."],
-  ["cron:crash", /The job does not run for 24\sh/, "Miss fewer jobs", "Job 1’s email is never sent."],
+  ["cron:crash", /none arrives for 24\sh/, "Miss fewer jobs", "Job 1’s email is never sent."],
   ["leader:hang", "No leader can make progress.", "Unblock the work", /No leader for/],
   ["leader:outage", "Client A steps down while healthy.", "Ride out this outage", "Client A remains leader."],
 ] as const) {

@@ -1,9 +1,10 @@
 //! Annotations for the client view, which shows only what client A observes and believes.
 
-use locksim_model::{ClientId, Event, EventKind};
+use locksim_model::{ClientId, Event, EventKind, Time};
 
 use super::{
-    AnnotatedEvent, Annotation, FaultAnnotation, LockAnnotation, MAX_STEPS, WorkAnnotation,
+    AnnotatedEvent, Annotation, FaultAnnotation, LockAnnotation, MAX_STEPS, RestartState,
+    WorkAnnotation,
 };
 use crate::Run;
 
@@ -14,7 +15,7 @@ pub fn annotate(run: &Run) -> Vec<AnnotatedEvent> {
             event: index,
             at,
             actor,
-            annotation: annotate_event(kind)?,
+            annotation: annotate_event(run, at, kind)?,
             is_step: true,
         })
     };
@@ -26,7 +27,7 @@ pub fn annotate(run: &Run) -> Vec<AnnotatedEvent> {
     annotated
 }
 
-fn annotate_event(kind: EventKind) -> Option<Annotation> {
+fn annotate_event(run: &Run, at: Time, kind: EventKind) -> Option<Annotation> {
     let lock = |annotation| Annotation::Lock(ClientId::A, annotation);
     let work = |annotation| Annotation::Work(ClientId::A, annotation);
     let fault = |annotation| Annotation::Fault(ClientId::A, annotation);
@@ -52,7 +53,12 @@ fn annotate_event(kind: EventKind) -> Option<Annotation> {
             work(WorkAnnotation::JobSkipped { period, reason, was_too_late: false })
         }
         EventKind::ShutDown { releases } => fault(FaultAnnotation::ShutDown { releases }),
-        EventKind::Crashed => fault(FaultAnnotation::Crashed { has_lock: false }),
+        EventKind::Crashed => {
+            let downtime =
+                run.restart_after(run.attempt_at(ClientId::A, at)).map(|end| end.since(at));
+            fault(FaultAnnotation::Crashed { has_lock: false, downtime })
+        }
+        EventKind::Restarted => fault(FaultAnnotation::Restarted(RestartState::Fresh)),
         _ => return None,
     })
 }

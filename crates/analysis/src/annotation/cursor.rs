@@ -2,7 +2,7 @@
 
 use locksim_model::engine::OutcomeTracker;
 use locksim_model::event::{LockEndReason, MessageTopic, Node, Observer as _};
-use locksim_model::{ClientId, Duration, Event, EventKind, ServerId, Setup, Trace};
+use locksim_model::{ClientId, Duration, Event, EventKind, ProcessId, ServerId, Setup, Trace};
 
 use crate::run::Run;
 
@@ -15,6 +15,8 @@ pub enum AcquireFailure {
     HeldByOther,
     /// The client itself holds the lock, from an earlier attempt whose reply was lost.
     HeldBySelf,
+    /// The client's previous process holds the lock.
+    HeldByPredecessor,
     /// The lock was granted, but too late for the client to rely on it.
     TooLate,
     /// The client did not reach a quorum of servers.
@@ -70,6 +72,12 @@ impl AcquireFailureGroup {
                 _ if tracker.holds(client) && !trace.setup.profile().is_timed_by_waiters() => {
                     AcquireFailure::HeldBySelf
                 }
+                _ if tracker
+                    .holder()
+                    .is_some_and(|holder| holder.precedes(tracker.process(client))) =>
+                {
+                    AcquireFailure::HeldByPredecessor
+                }
                 _ => AcquireFailure::HeldByOther,
             };
 
@@ -99,8 +107,6 @@ pub struct TrackedClient {
     granted: bool,
     /// Whether a fault has adjusted the client's clock.
     pub clock_changed: bool,
-    /// The number of servers that store the client's lock key.
-    pub key_count: usize,
 }
 
 /// The part of a client's state that belongs to one attempt.
@@ -136,6 +142,14 @@ impl TrackedClient {
                 self.attempt.session_resumed = true;
             }
             EventKind::Acquired { .. } => self.attempt.acquired = true,
+            EventKind::Restarted => {
+                *self = TrackedClient {
+                    paused: false,
+                    dead: false,
+                    attempt: AttemptState::default(),
+                    ..*self
+                }
+            }
             EventKind::Retrying | EventKind::JobDue { .. } => {
                 self.attempt = AttemptState::default()
             }
@@ -151,6 +165,8 @@ pub struct TraceCursor<'a> {
     pub tracker: OutcomeTracker,
     client_states: [TrackedClient; ClientId::MAX],
     acquire_failures: Vec<AcquireFailureGroup>,
+    /// The lock keys of a multi-server lock, each as its server and its owner.
+    keys: Vec<(Node, ProcessId)>,
     /// The servers on which the most recent lock key was set by an attempt that then failed. The
     /// step log does not mention those keys.
     servers_with_orphan_key: Vec<Node>,
@@ -163,6 +179,7 @@ impl<'a> TraceCursor<'a> {
             tracker: OutcomeTracker::default(),
             client_states: [TrackedClient::default(); ClientId::MAX],
             acquire_failures: AcquireFailureGroup::collect(&run.trace),
+            keys: Vec::new(),
             servers_with_orphan_key: Vec::new(),
         }
     }
@@ -179,6 +196,16 @@ impl<'a> TraceCursor<'a> {
         &self.client_states[client.index()]
     }
 
+    /// Returns the number of servers that store the lock key of `process`.
+    pub fn key_count(&self, process: ProcessId) -> usize {
+        self.keys.iter().filter(|(_, owner)| *owner == process).count()
+    }
+
+    /// Returns whether the event at `index`, which must concern `client`, is about its latest process.
+    pub fn is_about_latest_process(&self, index: usize, client: ClientId) -> bool {
+        self.events()[index].process_of(client) == self.tracker.process(client)
+    }
+
     /// Updates the state with the event at `index`.
     pub fn advance_past(&mut self, index: usize) {
         let event = &self.events()[index];
@@ -192,16 +219,14 @@ impl<'a> TraceCursor<'a> {
                     !self.attempt_fails(index, client) || self.is_grant_unnoticed(index, client);
             }
             EventKind::KeySet { client, .. } => {
-                self.client_states[client.index()].key_count += 1;
+                self.keys.retain(|(server, _)| *server != event.actor);
+                self.keys.push((event.actor, event.process_of(client)));
                 self.servers_with_orphan_key.retain(|server| *server != event.actor);
                 if self.attempt_fails(index, client) {
                     self.servers_with_orphan_key.push(event.actor);
                 }
             }
-            EventKind::KeyRemoved { client, .. } => {
-                let keys = &mut self.client_states[client.index()].key_count;
-                *keys = keys.saturating_sub(1);
-            }
+            EventKind::KeyRemoved { .. } => self.keys.retain(|(server, _)| *server != event.actor),
             kind => {
                 if let Some(client) = event.client() {
                     self.client_states[client.index()].apply(kind);
@@ -362,7 +387,7 @@ impl<'a> TraceCursor<'a> {
     /// Returns whether a client's current attempt fails, even if some servers granted the lock. An
     /// attempt also counts as failed if the client is still retrying when the run ends.
     fn attempt_fails(&self, index: usize, me: ClientId) -> bool {
-        if self.is_grant_reply_lost(index) {
+        if self.is_grant_reply_lost(index) || !self.is_about_latest_process(index, me) {
             return false;
         }
         let client_events =
@@ -373,6 +398,7 @@ impl<'a> TraceCursor<'a> {
                 EventKind::Acquired { .. }
                     | EventKind::AcquireFailed { .. }
                     | EventKind::JobDue { .. }
+                    | EventKind::Restarted
             )
         });
         match end {

@@ -19,11 +19,15 @@ pub enum FaultAnnotation {
     },
     /// The client resumes after a pause.
     Resumed(ResumeState),
-    /// The client crashes and does not restart.
+    /// The client crashes.
     Crashed {
         /// Whether the client holds the lock and knows that it does.
         has_lock: bool,
+        /// The time until the client restarts, or `None` if it never does.
+        downtime: Option<Duration>,
     },
+    /// The client starts a new process.
+    Restarted(RestartState),
     /// The client's work hangs while its lock library keeps running.
     Hung,
     /// The client's work continues after a hang.
@@ -116,6 +120,17 @@ pub enum ResumeState {
     LeaseValid,
 }
 
+/// What a client's new process finds when it starts.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum RestartState {
+    /// It starts from the beginning.
+    Fresh,
+    /// It wants the lock, which its previous process holds under another identity.
+    BlockedByOldLock,
+    /// Its single update was confirmed, so it has nothing to do.
+    UpdateComplete,
+}
+
 /// The lock servers that a client can still reach during a partition.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Reachability {
@@ -141,13 +156,18 @@ impl FaultAnnotation {
             EventKind::Paused { duration } => FaultAnnotation::Paused {
                 duration: cursor
                     .time_until(index, |kind| kind == EventKind::Resumed)
+                    .filter(|pause| {
+                        run.restart_after(client).is_none_or(|restart| at + *pause <= restart)
+                    })
                     .unwrap_or(duration),
                 phase: pause_phase(client, acquired_at, at),
             },
             EventKind::Resumed => FaultAnnotation::Resumed(resume_state(run, client, at)),
             EventKind::Crashed => FaultAnnotation::Crashed {
                 has_lock: acquired_at.is_some() && run.holds_lock(me, at),
+                downtime: cursor.time_until(index, |kind| kind == EventKind::Restarted),
             },
+            EventKind::Restarted => FaultAnnotation::Restarted(restart_state(cursor, index, me)),
             EventKind::ReleaseFailed { keeps_lock } => {
                 FaultAnnotation::ReleaseFailed { keeps_lock }
             }
@@ -209,6 +229,20 @@ fn pause_phase(client: &ClientAttempt, acquired_at: Option<Time>, at: Time) -> P
     match client.pauses.iter().find(|pause| pause.from >= acquired_at) {
         Some(first) if first.from == at => PausePhase::FirstWhileHolding,
         _ => PausePhase::LaterWhileHolding,
+    }
+}
+
+fn restart_state(cursor: &TraceCursor, index: usize, me: ClientId) -> RestartState {
+    let next = cursor.events().get(index + 1);
+    let has_old_lock = cursor.tracker.holder().is_some_and(|holder| holder.client == me);
+    let is_waiter =
+        !cursor.run.workload().is_scheduled() && !cursor.setup().client_rules.keeps_identity();
+    if next.is_some_and(|next| (next.client(), next.kind) == (Some(me), EventKind::Finished)) {
+        RestartState::UpdateComplete
+    } else if has_old_lock && is_waiter && cursor.setup().profile().has_lease() {
+        RestartState::BlockedByOldLock
+    } else {
+        RestartState::Fresh
     }
 }
 

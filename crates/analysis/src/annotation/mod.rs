@@ -17,7 +17,7 @@ mod work;
 
 pub use cursor::AcquireFailure;
 use cursor::TraceCursor;
-pub use fault::{FaultAnnotation, PausePhase, Reachability, ResumeState};
+pub use fault::{FaultAnnotation, PausePhase, Reachability, RestartState, ResumeState};
 pub use lock::{ExpiryAwareness, GrantState, LockAnnotation, RenewalSeries};
 use locksim_model::event::Node;
 use locksim_model::{ClientId, Event, EventKind, RunEndReason, ServerId, Time};

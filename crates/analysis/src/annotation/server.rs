@@ -30,6 +30,8 @@ pub enum ServerAnnotation {
         /// Whether a client held the lock throughout the election.
         lock_survived: bool,
     },
+    /// An election ends, but an outage goes on.
+    ElectedInOutage,
     /// A replica is promoted to primary.
     ReplicaPromoted {
         /// The replication lag.
@@ -82,6 +84,15 @@ impl ServerAnnotation {
             }
             EventKind::ServerClockSlewed { by, rate } => ServerAnnotation::ClockSlewed { by, rate },
             EventKind::LeaderLost => ServerAnnotation::LeaderLost,
+            EventKind::LeaderElected
+                if run
+                    .trace
+                    .causes
+                    .effects()
+                    .any(|fault| fault.is_outage() && fault.span.contains(at)) =>
+            {
+                ServerAnnotation::ElectedInOutage
+            }
             EventKind::LeaderElected => ServerAnnotation::LeaderElected {
                 lock_survived: run
                     .tenures
@@ -93,7 +104,7 @@ impl ServerAnnotation {
                 let holder = if displaced.is_some() {
                     None
                 } else {
-                    run.setup().client_ids().find(|&client| cursor.tracker.holds(client))
+                    cursor.tracker.holder().map(|holder| holder.client)
                 };
                 ServerAnnotation::ReplicaPromoted { lag, holder, displaced }
             }

@@ -96,7 +96,7 @@ impl StorageAnnotation {
                     reason,
                     is_late: rejected.is_late,
                     is_slow: run.trace.causes.write_at(index)?.is_slow(),
-                    has_lock: tracker.holds(write.client),
+                    has_lock: tracker.holder() == Some(write.sender()),
                     last_writer,
                 })
             }

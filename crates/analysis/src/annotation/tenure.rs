@@ -15,6 +15,8 @@ pub enum TenureAnnotation {
     Queued(Option<Token>),
     /// The service grants the lock to the client.
     Granted(Grant),
+    /// The client's new process takes over the lock of its previous one, whose identity it has.
+    Inherited,
     /// The client stops holding the lock, according to the service.
     Ended(TenureEnd),
     /// The client has unlocked, but a pooled connection still holds the lock.
@@ -194,11 +196,13 @@ impl TenureAnnotation {
                 };
                 (client, TenureAnnotation::Granted(grant))
             }
+            EventKind::LockInherited { client } => (client, TenureAnnotation::Inherited),
             EventKind::LockEnded { client, reason } => {
                 let end = TenureEnd {
                     reason,
                     server_count: key_count(cursor, index, client),
-                    believes_held: cursor.tracker.believes(client),
+                    believes_held: cursor.tracker.believes(client)
+                        && cursor.is_about_latest_process(index, client),
                     kind: classify_end(run, index),
                 };
                 (client, TenureAnnotation::Ended(end))
@@ -237,10 +241,13 @@ impl TenureAnnotation {
 /// Returns how many servers store a client's lock key once the event at `index`, and all other
 /// events at the same time, have been applied.
 fn key_count(cursor: &TraceCursor, index: usize, me: ClientId) -> usize {
-    cursor.simultaneous_events(index).fold(cursor.client_state(me).key_count, |keys, event| {
+    let owner = cursor.events()[index].process_of(me);
+    cursor.simultaneous_events(index).fold(cursor.key_count(owner), |keys, event| {
         match event.kind {
-            EventKind::KeySet { client, .. } if client == me => keys + 1,
-            EventKind::KeyRemoved { client, .. } if client == me => keys.saturating_sub(1),
+            EventKind::KeySet { client, .. } if event.process_of(client) == owner => keys + 1,
+            EventKind::KeyRemoved { client, .. } if event.process_of(client) == owner => {
+                keys.saturating_sub(1)
+            }
             _ => keys,
         }
     })
@@ -249,7 +256,9 @@ fn key_count(cursor: &TraceCursor, index: usize, me: ClientId) -> usize {
 /// Returns the circumstances in which the event at `index` grants the lock to `client`.
 fn classify_grant(cursor: &TraceCursor, index: usize, client: ClientId) -> GrantKind {
     let at = cursor.events()[index].at;
-    if cursor.is_grant_unnoticed(index, client) {
+    if !cursor.is_about_latest_process(index, client) {
+        GrantKind::Requested
+    } else if cursor.is_grant_unnoticed(index, client) {
         GrantKind::Unnoticed
     } else if cursor.client_state(client).attempt.acquired {
         GrantKind::RecreatedByRenewal
@@ -316,7 +325,10 @@ fn classify_end(run: &Run, event: usize) -> Option<TenureEndKind> {
     let index =
         run.tenures.iter().position(|tenure| tenure.end.is_some_and(|end| end.event == event))?;
     let tenure = &run.tenures[index];
-    let client = run.attempts().find(|attempt| attempt.tenure == Some(index))?;
+    let generation = run.trace.events[event].generation;
+    let client = run
+        .attempts()
+        .find(|attempt| attempt.tenure == Some(index) && attempt.generation == generation)?;
 
     let is_unacknowledged = client.write_sent_at.is_some() && client.write_reply_at.is_none();
     Some(match tenure.end_reason? {

@@ -35,14 +35,14 @@ impl FaultTimes {
     }
 
     /// Restricts the user to the fault kinds that `allows` accepts, and to `max_faults` faults in
-    /// total.
+    /// total. No client can restart, because the search that checks an exercise tries no restart.
     #[must_use]
     pub fn with_limits(
         mut self,
         max_faults: usize,
         allows: impl Fn(FaultKind) -> bool,
     ) -> FaultTimes {
-        self.available.retain(|fault| allows(fault.kind));
+        self.available.retain(|fault| allows(fault.kind) && !fault.restarts_client());
         FaultTimes { max_faults, ..self }
     }
 

@@ -1,7 +1,7 @@
 //! The editable fields of a fault, which the UI presents as a sentence.
 
 use locksim_model::event::Node;
-use locksim_model::{Anchor, ClientId, Duration, Extent, Fault, Start, Target, Time};
+use locksim_model::{Anchor, ClientId, Duration, Extent, Fault, FaultKind, Start, Target, Time};
 use locksim_params::Resolved;
 
 use super::fault_times::FaultTimes;
@@ -14,7 +14,9 @@ const NEW_FAULT_DURATION: Duration = Duration::from_secs(4);
 pub struct FaultFields {
     /// The affected node.
     pub target: Node,
-    /// The kind of fault, as an index into [`available_faults`].
+    /// The kind of fault.
+    pub kind: FaultKind,
+    /// The kind and form of the fault, as an index into [`available_faults`].
     pub kind_index: usize,
     /// The start time, or `None` if the fault is triggered by a point in a client's job that the
     /// client never reaches.
@@ -89,6 +91,7 @@ pub fn fault_fields(times: &FaultTimes, index: usize) -> Option<FaultFields> {
     let is_same = |other: &Fault| is_same_choice(other, &fault);
     Some(FaultFields {
         target,
+        kind: fault.kind,
         kind_index: available_faults(target, times).iter().position(is_same).unwrap_or_default(),
         start: started_at.or(planned),
         anchor: match fault.start {

@@ -1,32 +1,39 @@
-//! Chooses the tenure that decides a run, and puts the steps about it together.
+//! Chooses the tenure that decides a run, and puts the steps about a tenure together.
 //!
 //! The steps say what happened to the holder, why its lock ended or survived, what the other client
 //! did, and how the work ended. If no single tenure explains a run, the chain falls back on its
 //! faults and the event that proves the outcome.
 
 mod jobs;
+mod waiters;
 
 use locksim_model::causes::ObservedFault;
 use locksim_model::engine::StepBudget;
 use locksim_model::event::{AbortReason, LockEndReason, RejectReason, Write};
-use locksim_model::{ClientId, EventKind, OutcomeClass, Property, Time};
+use locksim_model::{ClientId, OutcomeClass, Property, Time};
 
-use super::downtime::Downtime;
+use super::downtime::{self, Downtime, ends_with_election};
 use super::ending::{self, unread_writes};
-use super::holder::{Fate, Holder, affects};
+use super::episode::has_gone_wrong;
+use super::holder::{Fate, Holder};
 use super::rival::{self, Succession};
 use super::step::{
-    Ending, LockEnd, Missed, Protection, Rival, RivalAction, Step, StepKind, Takeover,
+    Ending, FaultRole, LockEnd, LockHazard, Missed, Progress, Protection, Rival, RivalAction, Step,
+    StepKind, Takeover,
 };
-use crate::diagnosis::{Cause, DiagnosedViolation, Diagnosis};
+use crate::diagnosis::{Cause, DiagnosedViolation, Diagnosis, shifts_faults};
 use crate::run::{AcceptedWrite, ClientAttempt, NEVER, RejectedWrite, Run};
 use crate::sort::CompactSort as _;
 
-/// The steps that lead to the outcome of a run.
-#[derive(Clone, PartialEq, Debug)]
+/// The steps of one episode.
+#[derive(Clone, PartialEq, Debug, Default)]
 pub struct Chain {
     /// At most [`Chain::MAX_STEPS`] steps, in the order of their events.
     pub steps: Vec<Step>,
+    /// The further faults of the episode, which none of `steps` names.
+    pub complications: Vec<Step>,
+    /// The partitions from single servers that a step on a bare majority states together.
+    pub hidden_servers: Vec<ObservedFault>,
     /// The index in [`Run::tenures`] of the tenure that the steps follow, if they follow one.
     pub tenure: Option<usize>,
     /// Whether the run is too unusual for a causal chain. The steps then only list the faults that
@@ -45,7 +52,57 @@ impl Chain {
         steps.dedup_by(|one, other| {
             one.event == other.event && one.fault().and(other.fault()).is_some()
         });
-        Chain { steps, tenure, is_fallback: false }
+        Chain { steps, tenure, ..Chain::default() }
+    }
+
+    /// Returns the steps and the complications, in the order of their events.
+    pub fn parts(&self) -> Vec<&Step> {
+        let mut parts: Vec<&Step> = self.complications.iter().chain(&self.steps).collect();
+        // A restart can share the event of the exit that it follows.
+        parts.compact_sort_by_key(|part| (part.event, matches!(part.kind, StepKind::Restart(..))));
+        parts
+    }
+
+    /// Iterates over the faults that the episode names.
+    pub fn faults(&self) -> impl Iterator<Item = ObservedFault> {
+        self.hidden_servers.iter().copied().chain(self.parts().into_iter().filter_map(Step::fault))
+    }
+
+    pub(super) fn names(&self, fault: &ObservedFault) -> bool {
+        let named = self.steps.iter().chain(&self.complications).filter_map(Step::fault);
+        named.chain(self.hidden_servers.iter().copied()).any(|named| named.id == fault.id)
+    }
+
+    /// Returns whether the episode names `fault`, and not only because that delays another client.
+    pub(super) fn claims(&self, fault: &ObservedFault) -> bool {
+        let borrows = |step: &Step| step.is_borrowed() && step.event == fault.event;
+        self.names(fault) && !self.complications.iter().any(borrows)
+    }
+
+    pub(super) fn first_event(&self) -> usize {
+        self.parts().first().map_or(0, |first| first.event)
+    }
+
+    /// Keeps the holder's fault from introducing its work, if an earlier fault has already hit it.
+    pub(super) fn introduce_holder_once(&mut self) {
+        let first = self.faults().next();
+        for step in self.steps.iter_mut().chain(&mut self.complications) {
+            if let StepKind::Disruption(_, LockHazard::Fault { fault, progress, .. }) =
+                &mut step.kind
+                && first.is_some_and(|first| first.id != fault.id)
+                && matches!(progress, Progress::Acquired | Progress::Working)
+            {
+                *progress = Progress::Started;
+            }
+        }
+    }
+
+    /// Adds `fault` to the episode, unless that already names it.
+    pub(super) fn add_complication(&mut self, fault: &ObservedFault, role: Option<FaultRole>) {
+        if !self.names(fault) {
+            let kind = StepKind::Complication(*fault, role);
+            self.complications.push(Step { event: fault.event, kind });
+        }
     }
 
     /// Returns whether the kind of some step satisfies `matches`.
@@ -69,7 +126,7 @@ pub(super) struct ChainBuilder<'a> {
     pub downtime: Option<&'a Downtime>,
     pub faults: &'a [ObservedFault],
     pub budget: &'a StepBudget,
-    /// The causes and conditions of the most severe violation, or the faults behind a leader's downtime.
+    /// The causes and conditions of the most severe violation.
     causes: Vec<Cause>,
 }
 
@@ -80,12 +137,9 @@ impl<'a> ChainBuilder<'a> {
         downtime: Option<&'a Downtime>,
         budget: &'a StepBudget,
     ) -> Self {
-        let causes = match (diagnosis.decisive_violation(), downtime) {
-            (Some(violation), _) => [&violation.causes[..], &violation.conditions].concat(),
-            (None, Some(downtime)) if run.workload().is_leader() => {
-                downtime.faults.iter().copied().map(Cause::Fault).collect()
-            }
-            (None, _) => diagnosis.causes(),
+        let causes = match diagnosis.decisive_violation() {
+            Some(violation) => [&violation.causes[..], &violation.conditions].concat(),
+            None => diagnosis.causes(),
         };
         ChainBuilder { run, diagnosis, downtime, faults: &run.trace.causes.faults, budget, causes }
     }
@@ -100,6 +154,20 @@ impl<'a> ChainBuilder<'a> {
             None => self.safe_run(),
         };
         chain.filter(|chain| !chain.steps.is_empty()).unwrap_or_else(|| self.fallback(None))
+    }
+
+    /// Returns whether a violation depends on `cause`, and not merely because the faults of `chain`
+    /// would hit another moment of the run without it.
+    pub fn is_needed(&self, cause: Cause, chain: &Chain) -> bool {
+        self.diagnosis.violations.iter().any(|violation| violation.depends_on(cause))
+            && !shifts_faults(self.run, &[cause], &Vec::from_iter(chain.faults()), self.budget)
+    }
+
+    /// Returns whether the worst that happens is that a leader stalls, and then continues.
+    pub fn is_about_progress(&self) -> bool {
+        self.run.workload().is_leader()
+            && self.diagnosis.decisive_violation().is_none()
+            && self.downtime.is_some_and(|downtime| !ends_with_election(self.run, downtime.span))
     }
 
     /// Lists the faults that matter, and `proof`.
@@ -298,7 +366,19 @@ impl<'a> ChainBuilder<'a> {
             )
         };
         let conflict = ending.filter(collides).or(rejection.as_ref());
-        Succession { run, holder, next, ending, conflict, downtime: self.downtime }.step()
+        let downtime = self.downtime_ended_by(next);
+        Succession { run, holder, next, ending, conflict, downtime: downtime.as_ref() }.step()
+    }
+
+    /// Returns the downtime that ends when `next` acquires the lock, if it matters.
+    fn downtime_ended_by(&self, next: &ClientAttempt) -> Option<Downtime> {
+        let run = self.run;
+        let span =
+            *downtime::intervals(run).iter().find(|idle| Some(idle.to) == next.acquired_at)?;
+        // With a single fault, any other downtime is a routine handover.
+        let matters = self.downtime.is_some_and(|longest| longest.span == span)
+            || (run.workload().is_leader() && self.run.has_several_faults());
+        if matters { Some(Downtime::during(run, span)) } else { None }
     }
 
     /// Returns the step in which a holder finishes its work, unless that goes without saying. Removes
@@ -351,25 +431,58 @@ impl<'a> ChainBuilder<'a> {
         Some(ending::rejection(self.run, rejected))
     }
 
-    /// Returns how an attempt ends in a run without a lost update or a duplicate.
+    /// Returns the step in which a write of `attempt` and one of a later holder first collide.
+    fn collision(&self, attempt: &ClientAttempt) -> Option<(&'a ClientAttempt, Step)> {
+        let run = self.run;
+        let author = |write: &AcceptedWrite| run.attempt_of(write.sent.event);
+        let successor = |one: &'a ClientAttempt, other| match [one, other] {
+            [own, next] | [next, own] if std::ptr::eq(own, attempt) && own.tenure < next.tenure => {
+                Some(next)
+            }
+            _ => None,
+        };
+        run.accepted_writes.iter().find_map(|write| {
+            if write.is_duplicate {
+                let next = successor(self.first_email(&write.write)?, author(write))?;
+                return Some((next, ending::duplicate(run, write)));
+            }
+            unread_writes(run, write).iter().rev().find_map(|victim| {
+                let next = successor(author(victim), author(write))?;
+                Some((next, ending::overwrite(run, write, victim, self.budget)))
+            })
+        })
+    }
+
+    /// Returns how an attempt ends whose writes collide with no other.
     fn ending(&self, attempt: &ClientAttempt) -> Option<Step> {
         let run = self.run;
         let holder = self.holder(attempt.tenure?);
         let late = run.writes_of(attempt).find(|write| !write.has_lock);
-        let halt = self.faults.iter().find(|fault| {
-            holder.halt().is_some_and(|halt| halt.event == fault.event)
-                && holder.tenure.span.to < fault.span.from
-        });
         self.own_rejection(attempt)
             .or_else(|| late.map(|late| ending::harmless_write(run, late)))
             .or_else(|| ending::reacquisition(run, attempt))
             .or_else(|| ending::abort(run, attempt))
-            .or_else(|| halt.map(fault_step))
+            .or_else(|| ending::late_exit(&holder))
     }
 
-    fn follow_to_end(&self, index: usize) -> Chain {
-        let attempt = self.run.attempts().find(|attempt| attempt.tenure == Some(index));
-        self.follow(index, None, attempt.and_then(|attempt| self.ending(attempt)))
+    /// Builds the chain for the tenure at `index`, however that ends.
+    pub fn follow_to_end(&self, index: usize) -> Chain {
+        let run = self.run;
+        let Some(attempt) = run.holder_attempt(index) else {
+            return self.follow(index, None, None);
+        };
+        if let Some((next, ending)) = self.collision(attempt) {
+            return self.follow(index, Some(next), Some(ending));
+        }
+
+        let overlap = run.work_overlaps.iter().find(|overlap| {
+            let from = overlap.span.from;
+            let clients = self.first_and_last(&overlap.clients, from);
+            clients.is_some_and(|[first, _]| std::ptr::eq(first, attempt))
+        });
+        let keeps_working =
+            overlap.and_then(|overlap| ending::keeps_working(run, attempt, overlap.span.from));
+        self.follow(index, None, keeps_working.or_else(|| self.ending(attempt)))
     }
 
     fn safe_run(&self) -> Option<Chain> {
@@ -384,32 +497,48 @@ impl<'a> ChainBuilder<'a> {
             if holder.tenure.span.to.min(holder.attempt.hold_ended_at) <= downtime.span.to {
                 return Some(self.follow_to_end(holder.index));
             }
-            let Fate { disruption, lock } = holder.survival();
+            let mut activities = run.trace.causes.activities_in(holder.client, downtime.span);
+            let stall = activities.find_map(|own| Some(&run.trace.causes[own.fault?]));
+            let Fate { disruption, lock } = holder.survival_of(stall);
             return Some(Chain::new([disruption, lock], Some(holder.index)));
         }
         match run.first_holder_rejection().or(run.rejected_writes.first()) {
             Some(rejected) => Some(self.rejection(rejected)),
-            None => self.most_eventful_tenure().map(|index| self.follow_to_end(index)),
+            None => (self.failed_tenure().map(|index| self.follow_to_end(index)))
+                .or_else(|| self.failed_waits().next())
+                .or_else(|| self.most_eventful_tenure().map(|index| self.follow_to_end(index))),
         }
     }
 
-    /// Returns the first tenure with an unguarded write, or else the first that is lost or aborted, or
-    /// else the first that a fault threatens, or else the first of all.
-    fn most_eventful_tenure(&self) -> Option<usize> {
+    /// Returns the first tenure with an unguarded write, or else the first that costs an update, or else
+    /// the first that goes wrong at all.
+    fn failed_tenure(&self) -> Option<usize> {
         let run = self.run;
-        let aborted = run.attempts().filter_map(|attempt| attempt.aborted.and(attempt.tenure));
-        let lost = run.tenures.iter().position(|tenure| {
-            tenure.end_reason.is_some_and(|reason| reason != LockEndReason::Released)
-        });
-        let mut tenures = 0..run.tenures.len();
+        let failed = || (0..run.tenures.len()).filter(|&index| has_gone_wrong(run, index));
+        let costs_update = |index: &usize| !run.has_written(run.tenures[*index].client);
         (ending::unguarded_write(run).and_then(|write| run.attempt_of(write.sent.event).tenure))
-            .or(aborted.chain(lost).min())
-            .or_else(|| {
-                tenures
-                    .clone()
-                    .find(|&index| !self.faults.is_empty() && self.holder(index).is_disrupted())
-            })
-            .or_else(|| tenures.next())
+            .or_else(|| failed().find(costs_update))
+            .or_else(|| failed().next())
+    }
+
+    /// Returns the first tenure that a fault threatens, or else the first of all. A fault that a client
+    /// feels takes precedence.
+    fn most_eventful_tenure(&self) -> Option<usize> {
+        let mut tenures = 0..self.run.tenures.len();
+        if self.faults.is_empty() {
+            return tenures.next();
+        }
+        let mut threatened = tenures
+            .clone()
+            .filter_map(|index| Some((index, self.run.is_felt(self.holder(index).threat()?))));
+        let first = threatened.next();
+        let felt = match first {
+            Some((_, false)) if self.run.has_several_faults() => {
+                threatened.find(|(_, is_felt)| *is_felt)
+            }
+            _ => None,
+        };
+        felt.or(first).map(|(index, _)| index).or(tenures.next())
     }
 
     fn rejection(&self, rejected: &RejectedWrite) -> Chain {
@@ -443,120 +572,6 @@ impl<'a> ChainBuilder<'a> {
             }
             (None, _) => self.fallback(Some(ending)),
         }
-    }
-
-    fn stuck(&self) -> Option<Chain> {
-        let run = self.run;
-        let outcome = &run.trace.outcome;
-        if let Some(&client) = outcome.dropped.first() {
-            return self.dropped_waiter(run.attempt_at(client, NEVER));
-        }
-
-        let last = run.tenures.len().checked_sub(1);
-        if let Some(index) = last
-            && let holder = self.holder(index)
-            && let Fate {
-                disruption,
-                lock: Some(lock @ Step { kind: StepKind::LockStuck(..), .. }),
-            } = holder.fate()
-            && (disruption.is_some()
-                || holder.attempt.hold_ended_at != NEVER
-                || !run.setup().profile().expires())
-        {
-            let skip = rival::skip(run, lock.event, Missed::Forever, |period| {
-                Some(period) > holder.attempt.period
-            });
-            return Some(Chain::new([disruption, Some(lock), skip], Some(index)));
-        }
-
-        if let Some(&client) = outcome.waiting.first() {
-            let event = run.trace.events.iter().rposition(|event| {
-                event.client() == Some(client) && event.kind == EventKind::LockRequested
-            })?;
-            let kind = StepKind::Rival(client, Rival::WaitsForever);
-            return self.waiter(Step { event, kind }, None);
-        }
-
-        let last_used = run.attempts().filter_map(|attempt| attempt.tenure).max();
-        last_used.map(|index| self.follow_to_end(index))
-    }
-
-    fn dropped_waiter(&self, waiter: &ClientAttempt) -> Option<Chain> {
-        let run = self.run;
-        let gives_up = rival::gives_up(run, waiter)?;
-        let stops_polling = matches!(gives_up.kind, StepKind::Rival(_, Rival::StopsPolling(..)));
-
-        if let Some(late) = run.unlocked_writes().next()
-            && let Some(index) = run.attempt_of(late.sent.event).tenure
-            && stops_polling
-        {
-            let Fate { disruption, lock } = self.holder(index).fate();
-            let ending = ending::harmless_write(run, late);
-            return Some(Chain::new([disruption, Some(gives_up), lock, Some(ending)], Some(index)));
-        }
-
-        let at = run.trace.events[gives_up.event].at;
-        let blocking = run
-            .tenures
-            .iter()
-            .position(|tenure| tenure.span.contains(at) && tenure.client != waiter.id);
-        if let Some(index) = blocking
-            && stops_polling
-        {
-            let holder = self.holder(index);
-            let Fate { disruption, mut lock } = holder.fate();
-            let completion = self.completion(&holder, &mut lock);
-            let earlier = [disruption, lock, completion]
-                .map(|step| step.filter(|step| step.event < gives_up.event));
-            let abort = ending::abort(run, holder.attempt);
-            let steps = earlier.into_iter().chain([Some(gives_up), abort]);
-            return Some(Chain::new(steps, Some(index)));
-        }
-
-        let grant =
-            run.tenures.iter().find(|tenure| tenure.client == waiter.id && tenure.span.from >= at);
-        let unused = grant.map(|tenure| {
-            let period = run.trace.causes.period_at(waiter.id, tenure.span.from);
-            let is_restarted = period.is_some_and(|period| period.restarted_by.is_some());
-            Step {
-                event: tenure.event,
-                kind: StepKind::Rival(waiter.id, Rival::UnusedGrant { is_restarted }),
-            }
-        });
-        let mut chain = self.waiter(gives_up, unused)?;
-
-        // If the same fault has hit the holder, say what becomes of its write.
-        if chain.steps.len() < Chain::MAX_STEPS
-            && let Some(index) = run.tenures.iter().rposition(|tenure| tenure.span.from < at)
-            && let Some(step) = self.holder_outcome(index)
-        {
-            chain.steps.push(step);
-        }
-        Some(Chain::new(chain.steps.into_iter().map(Some), None))
-    }
-
-    /// Returns the step in which the holder of the tenure at `index` finishes, aborts, or keeps its
-    /// lock because the service has no leader.
-    fn holder_outcome(&self, index: usize) -> Option<Step> {
-        let holder = self.holder(index);
-        let is_kept = |step: &Step| {
-            matches!(step.kind, StepKind::LockKept(_, Protection::NoExpiryWithoutLeader))
-        };
-        self.completion(&holder, &mut None)
-            .or_else(|| ending::abort(self.run, holder.attempt))
-            .or_else(|| holder.fate().lock.filter(is_kept))
-    }
-
-    /// Builds the chain for a client that never gets the lock, although no holder is to blame.
-    fn waiter(&self, failure: Step, aftermath: Option<Step>) -> Option<Chain> {
-        let waiter = self.run.trace.events[failure.event].client()?;
-        let matters = |observed: &&ObservedFault| {
-            self.causes.contains(&Cause::Fault(observed.fault))
-                && affects(observed, waiter, self.run)
-        };
-        let room = Chain::MAX_STEPS - 1 - usize::from(aftermath.is_some());
-        let faults = self.faults.iter().filter(matters).take(room).map(fault_step);
-        Some(Chain::new(faults.map(Some).chain([Some(failure), aftermath]), None))
     }
 }
 

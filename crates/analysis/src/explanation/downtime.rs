@@ -1,24 +1,19 @@
-//! Measures downtime. The recorded waits say which mechanisms prolong it, and running again without
-//! each fault says which faults are responsible.
+//! Measures downtime. The recorded waits say which mechanisms prolong it.
 
 use locksim_model::activity::Blocker;
 use locksim_model::causes::EndingFault;
-use locksim_model::engine::{StepBudget, World};
 use locksim_model::event::LockEndReason;
 use locksim_model::protocol::CleanupPolicy;
-use locksim_model::{ClientId, Duration, EventKind, Fault};
+use locksim_model::{ClientId, Duration, EventKind};
 
-use crate::diagnosis::{Cause, rerun_without};
+use super::episode::has_gone_wrong;
 use crate::run::{ClientAttempt, Interval, NEVER, Run};
 
-/// The longest interval of a run in which a live client wanted to work but no client did.
+/// An interval in which a live client wanted to work but no client did.
 #[derive(Clone, PartialEq, Debug)]
 pub(super) struct Downtime {
     /// The interval of the downtime.
     pub span: Interval,
-    /// The responsible faults. Without any one of them, the downtime would have been much shorter
-    /// or would not have started when it did.
-    pub faults: Vec<Fault>,
     /// The index in [`Run::tenures`] of the last tenure that began before it.
     pub last_tenure: Option<usize>,
     /// The [`late_candidate`], if there is one.
@@ -54,29 +49,21 @@ pub(super) fn is_significant(part: Duration, whole: Duration) -> bool {
     part >= MIN_REPORTED_DELAY && part * 20 > whole
 }
 
-/// Returns the faults of a run that are responsible for its downtime during `span`.
-fn responsible_faults(run: &Run, span: Interval, budget: &StepBudget) -> Vec<Fault> {
-    let duration = span.duration();
-    let time_added = |&fault: &Fault| {
-        let world = World::new(&rerun_without(&run.resolved, &run.trace, &[Cause::Fault(fault)]));
-        let onset = span.from + duration.min(MIN_REPORTED_DELAY);
-        if world.clone().downtime_between(span.from, onset, budget).is_zero() {
-            return (fault, duration);
-        }
-        (fault, duration.saturating_sub(world.downtime_between(span.from, span.to, budget)))
-    };
-    let added: Vec<(Fault, Duration)> = run.setup().faults.iter().map(time_added).collect();
+/// Returns whether a client acquires the lock during `idle` or at its end.
+pub(super) fn ends_with_election(run: &Run, idle: Interval) -> bool {
+    run.attempts()
+        .filter_map(|attempt| attempt.acquired_at)
+        .any(|at| idle.from < at && at <= idle.to)
+}
 
-    // Removing any fault can change a waiter's random backoff, so blame one only if the downtime gets
-    // much shorter. Less will do for a repetition of such a fault, or their count would be wrong.
-    let is_major = |time: Duration| time * 4 > duration;
-    let is_responsible = |&&(fault, time): &&(Fault, Duration)| {
-        let is_major_twin = |&(other, time): &(Fault, Duration)| {
-            other.kind == fault.kind && other.target == fault.target && is_major(time)
-        };
-        is_major(time) || (is_significant(time, duration) && added.iter().any(is_major_twin))
-    };
-    added.iter().filter(is_responsible).map(|(fault, _)| *fault).collect()
+/// Returns the intervals that count as downtime. With several faults, those of a leader are the gaps that
+/// the headline adds up.
+pub(super) fn intervals(run: &Run) -> Vec<Interval> {
+    if run.workload().is_leader() && run.has_several_faults() {
+        run.gaps_in_work()
+    } else {
+        run.idle_intervals.clone()
+    }
 }
 
 impl Downtime {
@@ -88,12 +75,25 @@ impl Downtime {
         Some(self.span.duration())
     }
 
-    /// Analyzes the longest idle interval of a run, ignoring all others. Returns `None` if there is
-    /// no idle interval or the longest one does not end within the run.
-    pub fn of(run: &Run, budget: &StepBudget) -> Option<Downtime> {
-        let span = run
-            .longest_idle_interval()
-            .filter(|idle| idle.to != NEVER && idle.to < run.trace.end)?;
+    /// Analyzes the idle interval that matters most, which is the longest. If a leader's tenure goes
+    /// wrong, a stall that is shorter than the lease does not count. Returns `None` if there is no such interval, or
+    /// if it does not end within the run.
+    pub fn of(run: &Run) -> Option<Downtime> {
+        let needs_election = run.workload().is_leader()
+            && (0..run.tenures.len()).any(|index| has_gone_wrong(run, index));
+        let lease = run.setup().profile().lease().unwrap_or_default();
+        let counts = |idle: &&Interval| {
+            !needs_election || idle.duration() > lease || ends_with_election(run, **idle)
+        };
+        let span = *intervals(run).iter().filter(counts).max_by_key(|idle| idle.duration())?;
+        if span.to == NEVER || span.to >= run.trace.end {
+            return None;
+        }
+        Some(Downtime::during(run, span))
+    }
+
+    /// Analyzes one of the idle intervals of a run.
+    pub fn during(run: &Run, span: Interval) -> Downtime {
         let setup = run.setup();
         let duration = span.duration();
 
@@ -143,14 +143,13 @@ impl Downtime {
             parts.into_iter().flatten().filter(|(_, time)| is_significant(*time, duration));
         let causes = significant.map(|(cause, _)| cause);
         let blocked = why_held.map_or(Duration::ZERO, |(_, time)| time) + withheld;
-        Some(Downtime {
+        Downtime {
             span,
-            faults: responsible_faults(run, span, budget),
             last_tenure,
             late_candidate: late_candidate(run, span),
             causes: causes.collect(),
             far_exceeds_lease: blocked.saturating_sub(lease) * 2 > duration,
-        })
+        }
     }
 }
 

@@ -1,19 +1,36 @@
 //! The last step of a causal chain: how a client's work ends, and what storage does with it.
 
+use locksim_model::activity::Activity;
 use locksim_model::causes::{FailedMessages, SentWrite};
 use locksim_model::engine::StepBudget;
-use locksim_model::event::{AbortReason, LockEndReason, MessageTopic, RejectReason};
+use locksim_model::event::{AbortReason, LockEndReason, MessageTopic, RejectReason, Write};
 use locksim_model::fact::{AbandonReason, MessageFate};
 use locksim_model::protocol::Protocol;
 use locksim_model::{AbortPolicy, Event, EventKind, FaultKind, Outcome, StorageCheckKind, Time};
 
 use super::downtime::MIN_REPORTED_DELAY;
 use super::holder::Holder;
-use super::step::{Ending, NearMissReason, Step, StepKind, TokenPair, WorkStopReason, WriterState};
+use super::step::{
+    Ending, FaultRole, NearMissReason, Step, StepKind, TokenPair, WorkStopReason, WriterState,
+};
 use crate::run::{AcceptedWrite, ClientAttempt, RejectedWrite, Run};
 
-/// Returns the accepted writes that `accepted` replaces without having read them, oldest first.
+/// Returns the accepted writes that `accepted` replaces without having read them, oldest first. Those
+/// of a restarted client's single update do not count, because they make the same change.
 pub(super) fn unread_writes<'a>(run: &'a Run, accepted: &AcceptedWrite) -> &'a [AcceptedWrite] {
+    if repeats_own_update(run, accepted) { &[] } else { replaced_writes(run, accepted) }
+}
+
+/// Returns whether `accepted` replaces only the same update by another process of its client.
+fn repeats_own_update(run: &Run, accepted: &AcceptedWrite) -> bool {
+    let Write { client, generation, .. } = accepted.write;
+    let replaced = || replaced_writes(run, accepted).iter().map(|other| other.write);
+    !run.is_recurring()
+        && replaced().all(|other| other.client == client)
+        && replaced().any(|other| other.generation != generation)
+}
+
+fn replaced_writes<'a>(run: &'a Run, accepted: &AcceptedWrite) -> &'a [AcceptedWrite] {
     if accepted.write.period.is_some() {
         return &[];
     }
@@ -126,7 +143,19 @@ fn near_miss(run: &Run, accepted: &AcceptedWrite) -> NearMissReason {
         other.period == write.period && other.skipped_at.is_some_and(|skipped| skipped <= at)
     };
 
-    if is_alone && accepted.sent.arrives_in_lock_delay {
+    let has_waiter = run.setup().client_ids().any(|client| {
+        let activity = run.trace.causes.activity_before(client, at);
+        activity.is_some_and(|own| matches!(own.activity, Activity::Waiting(_)))
+    });
+
+    if repeats_own_update(run, accepted) {
+        NearMissReason::SameUpdate
+    } else if !run.is_recurring()
+        && accepted.overwritten.is_empty()
+        && write.base_version.next() < accepted.version
+    {
+        NearMissReason::ReplacesRepeat
+    } else if is_alone && accepted.sent.arrives_in_lock_delay {
         NearMissReason::LockDelay
     } else if is_down && accepted.has_lease && waits_out_lease {
         let release =
@@ -137,6 +166,8 @@ fn near_miss(run: &Run, accepted: &AcceptedWrite) -> NearMissReason {
         NearMissReason::RecordedJob
     } else if let Some(other) = run.attempts().find(has_skipped) {
         NearMissReason::AlreadySkipped(other.id)
+    } else if is_alone && !has_waiter && (is_down || run.has_several_faults()) {
+        NearMissReason::NoContender
     } else if is_down {
         NearMissReason::ServerDown
     } else if let Some(read) = next_reader {
@@ -293,12 +324,27 @@ fn stop(run: &Run, attempt: &ClientAttempt) -> Option<(usize, WorkStopReason)> {
 pub(super) fn abort(run: &Run, attempt: &ClientAttempt) -> Option<Step> {
     let (event, reason) = stop(run, attempt)?;
     let at = run.trace.events[event].at;
-    let drops_update = attempt.lock_lost_at.is_some() && attempt.read_at > attempt.write_sent_at;
+    let drops_update = attempt.lock_lost_at.is_some() && withholds_stale_copy(run, attempt);
     let has_lock = run.holds_lock(attempt.id, at) && !run.is_local_lease_expired(attempt.id, at);
     Some(Step {
         event,
         kind: StepKind::Ending(attempt.id, Ending::Abort { reason, has_lock, drops_update }),
     })
+}
+
+/// Returns whether an attempt ends with a copy that it has not written, and never writes without the lock.
+fn withholds_stale_copy(run: &Run, attempt: &ClientAttempt) -> bool {
+    attempt.read_at > attempt.write_sent_at && run.writes_of(attempt).all(|write| write.has_lock)
+}
+
+/// Returns the step in which a holder stops for good after it has lost the lock.
+pub(super) fn late_exit(holder: &Holder) -> Option<Step> {
+    let exit = holder.halting_fault().filter(|exit| holder.tenure.span.to < exit.span.from)?;
+    let attempt = holder.attempt;
+    let has_stale_copy = withholds_stale_copy(holder.run, attempt);
+    let drops_copy = has_stale_copy && exit.fault.kind != FaultKind::Hang;
+    let role = if drops_copy { Some(FaultRole::DropsStaleCopy) } else { None };
+    Some(Step { event: exit.event, kind: StepKind::Complication(*exit, role) })
 }
 
 /// Returns the step in which a former holder works beside the next one, from the time `from` on.

@@ -1,12 +1,14 @@
 //! The outcome of a run, as the title of its verdict states it.
 
+use locksim_model::causes::ObservedFault;
 use locksim_model::event::Period;
-use locksim_model::{ClientId, Duration, OutcomeClass, Property, Target};
+use locksim_model::{ClientId, Duration, FaultKind, OutcomeClass, Property};
 
-use super::chain::Chain;
-use super::downtime::Downtime;
+use super::chain::{Chain, ChainBuilder};
+use super::downtime::{Downtime, ends_with_election};
+use super::episode::Episodes;
 use super::step::{Ending, NearMissReason, StepKind};
-use crate::diagnosis::{Cause, DiagnosedViolation, Diagnosis};
+use crate::diagnosis::{DiagnosedViolation, Diagnosis};
 use crate::run::{Interval, NEVER, Overlap, Run};
 use crate::sort::CompactSort as _;
 
@@ -19,12 +21,18 @@ pub enum Headline {
     Overwritten(Vec<ClientId>),
     /// An email is delivered this many times.
     Duplicate(usize),
+    /// This many emails are each delivered more than once.
+    Duplicates(usize),
     /// Two jobs or leaders work at the same time. Contains the longest overlap.
     WorkOverlap(Overlap),
+    /// Jobs or leaders work at the same time more than once.
+    WorkOverlaps(IntervalSummary),
     /// These clients have a valid local lease at the same time.
     LeaseOverlap(Vec<ClientId>),
     /// Storage accepts a late write from these clients.
     LateWrite(Vec<ClientId>),
+    /// This many emails arrive without the lock.
+    LateEmails(usize),
     /// A late write does no damage, because it arrives during the lock-delay.
     SavedByLockDelay,
     /// No client will ever do the remaining work. Contains the clients that wait or have given up.
@@ -40,8 +48,10 @@ pub enum Headline {
     JobsBlocked(Duration),
     /// The email of this job is never sent, but that of the next is.
     JobMissed(Period),
-    /// Every job from the first of these to the second is missed.
-    JobsMissed(Period, Period),
+    /// Every job from the first of these to the second is missed, and no email arrives for this long.
+    JobsMissed(Period, Period, Duration),
+    /// This many jobs are missed, in several episodes.
+    ManyJobsMissed(u32),
     /// These leaders step down while they hold the lock.
     Stepdown {
         /// The leaders.
@@ -49,12 +59,14 @@ pub enum Headline {
         /// What is wrong with them.
         condition: LeaderCondition,
     },
-    /// There is no leader for this long.
-    NoLeader(Duration),
+    /// There is no leader in these gaps.
+    NoLeader(IntervalSummary),
+    /// Every candidate has exited, so there is no leader any more.
+    NoLeaderLeft,
     /// This client starts when there is no leader, and it takes this long until there is one.
     LateCandidate(ClientId, Duration),
-    /// The leader does no work for this long, and then continues.
-    NoProgress(Duration),
+    /// The leader does no work in these gaps, and then continues.
+    NoProgress(IntervalSummary),
     /// This client becomes leader without any downtime.
     LeaderChanges(ClientId),
     /// This client is the only leader.
@@ -76,6 +88,22 @@ pub enum Headline {
     Unknown,
 }
 
+/// A summary of the intervals that a headline reports.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct IntervalSummary {
+    /// Their number.
+    pub count: usize,
+    /// Their total duration.
+    pub total: Duration,
+}
+
+impl IntervalSummary {
+    fn of(spans: &[Interval]) -> IntervalSummary {
+        let total = spans.iter().fold(Duration::ZERO, |sum, span| sum + span.duration());
+        IntervalSummary { count: spans.len(), total }
+    }
+}
+
 /// The condition of a leader that steps down.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum LeaderCondition {
@@ -88,12 +116,75 @@ pub enum LeaderCondition {
 }
 
 impl Headline {
-    pub(super) fn of(
+    pub(super) fn of(builder: &ChainBuilder, episodes: &Episodes) -> Headline {
+        let headline =
+            Headline::of_worst(builder.run, builder.diagnosis, builder.downtime, episodes);
+        // A failure that settings repeat in every period would only count how long the run is.
+        let is_custom_gap = matches!(headline, Headline::NoLeader(_))
+            && builder.run.chosen_faults().next().is_some();
+        if builder.run.has_several_faults() || is_custom_gap {
+            headline.with_repeats(builder.run)
+        } else {
+            headline
+        }
+    }
+
+    /// Makes the headline on the worst episode count those with the same outcome.
+    fn with_repeats(self, run: &Run) -> Headline {
+        let duplicates = run.jobs.iter().filter(|job| job.deliveries > 1).count();
+        let late = run.unlocked_writes().count();
+        let missed = run.trace.outcome.missed;
+        let has_no_write = |client| {
+            !run.has_written(client)
+                && run.rejected_writes.iter().all(|rejected| rejected.write.client != client)
+        };
+        match self {
+            Headline::Duplicate(_) if duplicates > 1 => Headline::Duplicates(duplicates),
+            Headline::LateWrite(_) if run.workload().is_scheduled() && late > 1 => {
+                Headline::LateEmails(late)
+            }
+            Headline::WorkOverlap(_) if run.work_overlaps.len() > 1 => {
+                let overlaps = run.work_overlaps.iter().map(|overlap| overlap.span);
+                Headline::WorkOverlaps(IntervalSummary::of(&Vec::from_iter(overlaps)))
+            }
+            Headline::JobMissed(_) | Headline::JobsMissed(..) | Headline::JobsBlocked(_)
+                if missed as usize > run.longest_missed_streak().len() =>
+            {
+                Headline::ManyJobsMissed(missed)
+            }
+            Headline::NoLeader(_)
+            | Headline::LateCandidate(..)
+            | Headline::LeaderChanges(_)
+            | Headline::Stepdown { .. }
+            | Headline::NoProgress(_) => {
+                let mut gaps = run.gaps_in_work();
+                let has_election = |gap: &Interval| ends_with_election(run, *gap);
+                if matches!(self, Headline::NoProgress(_)) && !gaps.iter().all(has_election) {
+                    return Headline::NoProgress(IntervalSummary::of(&run.gaps_in_progress()));
+                }
+                gaps.retain(has_election);
+                let min_count = if matches!(self, Headline::Stepdown { .. }) { 2 } else { 1 };
+                if gaps.len() < min_count {
+                    self
+                } else {
+                    Headline::NoLeader(IntervalSummary::of(&gaps))
+                }
+            }
+            // The steps tell of a rejected write, but an update that is never made is worse.
+            Headline::DataSafe(_) if run.setup().client_ids().any(has_no_write) => {
+                Headline::without_loss(run)
+            }
+            headline => headline,
+        }
+    }
+
+    fn of_worst(
         run: &Run,
         diagnosis: &Diagnosis,
         downtime: Option<&Downtime>,
-        chain: &Chain,
+        episodes: &Episodes,
     ) -> Headline {
+        let chain = &episodes.worst;
         let ending = chain.steps.iter().rev().find_map(|step| match step.kind {
             StepKind::Ending(_, ending) => Some(ending),
             _ => None,
@@ -116,8 +207,7 @@ impl Headline {
             };
         };
         let is_due_to_stepdown = |downtime: &&Downtime| {
-            let is_cause = |fault| violation.depends_on(Cause::Fault(fault));
-            downtime.far_exceeds_lease && downtime.faults.iter().copied().all(is_cause)
+            downtime.far_exceeds_lease && downtime.last_tenure == chain.tenure
         };
         match (violation.property, ending, downtime.filter(is_due_to_stepdown)) {
             (Property::LateWrite, Some(Ending::HarmlessWrite(_, reason)), _)
@@ -131,14 +221,15 @@ impl Headline {
             }
             // The time without a leader matters more than the step-down that caused it.
             (Property::Stepdown, _, Some(downtime)) => Headline::without_leader(downtime),
-            _ => Headline::of_violation(run, violation),
+            _ => Headline::of_violation(run, violation, episodes),
         }
     }
 
     fn without_leader(downtime: &Downtime) -> Headline {
-        let duration = downtime.span.duration();
-        let candidate = downtime.late_candidate;
-        candidate.map_or(Headline::NoLeader(duration), |id| Headline::LateCandidate(id, duration))
+        match downtime.late_candidate {
+            Some(client) => Headline::LateCandidate(client, downtime.span.duration()),
+            None => Headline::NoLeader(IntervalSummary::of(&[downtime.span])),
+        }
     }
 
     /// Returns the headline of a run in which no write is lost or rejected.
@@ -153,7 +244,11 @@ impl Headline {
         }
     }
 
-    pub(super) fn of_violation(run: &Run, violation: &DiagnosedViolation) -> Headline {
+    pub(super) fn of_violation(
+        run: &Run,
+        violation: &DiagnosedViolation,
+        episodes: &Episodes,
+    ) -> Headline {
         let clients = violation.affected_clients.clone();
         match violation.property {
             Property::LostUpdate => match run.lost_writes(NEVER) {
@@ -182,16 +277,18 @@ impl Headline {
             Property::Stuck => Headline::Stuck(clients),
             Property::MissedJob => Headline::of_missed_jobs(run),
             Property::Stepdown => {
-                let mut attempts = run.attempts().filter(|attempt| clients.contains(&attempt.id));
-                let is_partitioned = |client: &ClientId| {
-                    run.setup().faults.iter().any(|fault| {
-                        fault.target == Target::Connection(*client, None)
-                            && violation.depends_on(Cause::Fault(*fault))
-                    })
+                let has_fault = |client: &ClientId, kinds: &[FaultKind]| {
+                    episodes.iter().flat_map(Chain::faults).any(
+                        |ObservedFault { fault, .. }| {
+                            fault.target.client() == Some(*client)
+                                && fault.target.server().is_none()
+                                && kinds.contains(&fault.kind)
+                        },
+                    )
                 };
-                let condition = if attempts
-                    .any(|attempt| !attempt.pauses.is_empty() || !attempt.hangs.is_empty())
-                {
+                let is_partitioned = |client| has_fault(client, &[FaultKind::Partition]);
+                let is_stalled = |client| has_fault(client, &[FaultKind::Pause, FaultKind::Hang]);
+                let condition = if clients.iter().any(is_stalled) {
                     LeaderCondition::Stalled
                 } else if clients.iter().all(is_partitioned) {
                     LeaderCondition::Partitioned
@@ -225,7 +322,12 @@ impl Headline {
                 Headline::JobsBlocked(next_start.unwrap_or(to.max(run.trace.end)).since(from))
             }
             (None, [job]) => Headline::JobMissed(job.period),
-            (None, [first, .., last]) => Headline::JobsMissed(first.period, last.period),
+            (None, [first, .., last]) => {
+                let arrivals = || run.accepted_writes.iter().map(|email| email.at);
+                let from = arrivals().rfind(|at| *at < last.due).unwrap_or(first.due);
+                let to = arrivals().find(|at| last.due <= *at).unwrap_or(run.trace.end);
+                Headline::JobsMissed(first.period, last.period, to.since(from))
+            }
             (None, []) => Headline::Unknown,
         }
     }
@@ -235,13 +337,12 @@ impl Headline {
             run.attempts().filter_map(|attempt| Some((attempt.acquired_at?, attempt.id))).collect();
         terms.compact_sort();
         match (downtime, terms.as_slice()) {
-            (Some(downtime @ Downtime { span, .. }), _)
-                if terms.iter().any(|(at, _)| span.from < *at && *at <= span.to) =>
-            {
+            (_, [_, ..]) if run.ends_without_leader() => Headline::NoLeaderLeft,
+            (Some(downtime), _) if ends_with_election(run, downtime.span) => {
                 Headline::without_leader(downtime)
             }
-            (Some(downtime), _) => Headline::NoProgress(downtime.span.duration()),
-            (None, [_, (_, successor), ..]) => Headline::LeaderChanges(*successor),
+            (Some(downtime), _) => Headline::NoProgress(IntervalSummary::of(&[downtime.span])),
+            (None, [_, .., (_, successor)]) => Headline::LeaderChanges(*successor),
             (None, [(_, leader)]) => Headline::LeaderRemains(*leader),
             (None, []) => Headline::NothingLost,
         }

@@ -1,12 +1,14 @@
-//! Explains the outcome of a run: a headline, the causal chain that leads to it, and notes on
-//! everything else.
+//! Explains the outcome of a run: a headline, the episodes that lead to it, and notes on everything
+//! else.
 //!
-//! The [diagnosis](crate::diagnosis) says which inputs matter. The chain says how they matter, by
-//! following one tenure through the trace.
+//! Each episode is a causal chain that follows one tenure through the trace. The trace's records say
+//! which faults belong to it, and the [diagnosis](crate::diagnosis) says which settings matter.
 
 mod chain;
 mod downtime;
 mod ending;
+mod episode;
+mod harmless;
 mod headline;
 mod holder;
 mod notes;
@@ -17,14 +19,17 @@ mod topic;
 
 pub use chain::Chain;
 pub use downtime::{DowntimeCause, late_candidate};
-pub use headline::{Headline, LeaderCondition};
+pub use episode::{Episodes, NumberedStep, StepContent};
+pub use harmless::{HarmlessFault, HarmlessReason};
+pub use headline::{Headline, IntervalSummary, LeaderCondition};
 use locksim_model::engine::StepBudget;
 use locksim_model::{OutcomeClass, Property, WorkloadKind};
 pub use notes::{DowntimeNote, Note, RetryOutcome, StepdownEffect};
 pub use step::{
-    Ending, ExpiryCause, ExpiryTimer, ExpiryTiming, Leeway, LockEnd, LockHazard, Missed,
-    NearMissReason, Progress, Protection, ReleaseRetries, Rival, RivalAction, SkipCause, Step,
-    StepKind, Takeover, TakeoverDelay, TokenPair, WorkStopReason, WriterState,
+    Ending, ExpiryCause, ExpiryTimer, ExpiryTiming, FaultRole, Leeway, LockEnd, LockHazard, Missed,
+    NearMissReason, NewProcess, ProcessStart, Progress, Protection, ReleaseRetries, Rival,
+    RivalAction, SkipCause, Step, StepKind, Takeover, TakeoverDelay, TokenPair, WorkStopReason,
+    WriterState,
 };
 pub use tone::Tone;
 
@@ -43,9 +48,9 @@ pub struct Explanation {
     pub headline: Headline,
     /// The tone of the headline, or `None` if the outcome is unknown or unrealistic.
     pub tone: Option<Tone>,
-    /// The steps that lead to the headline.
-    pub chain: Chain,
-    /// The causes, violations, downtime, caveats and assumptions that the chain does not state.
+    /// What goes wrong, or else why nothing does.
+    pub episodes: Episodes,
+    /// The settings, harmless faults, violations, downtime and assumptions that no step states.
     pub notes: Vec<Note>,
     /// Whether the run loses an update only because its reads carry no fencing token.
     pub has_fencing_gap: bool,
@@ -74,14 +79,14 @@ fn build_explanation(run: &Run, budget: &StepBudget) -> Explanation {
         WorkloadKind::Cron => false,
         WorkloadKind::Leader => !run.trace.outcome.is_stuck(),
     };
-    let downtime = if reports_downtime { Downtime::of(run, budget) } else { None };
+    let downtime = if reports_downtime { Downtime::of(run) } else { None };
 
     let builder = ChainBuilder::new(run, &diagnosis, downtime.as_ref(), budget);
-    let mut chain = builder.chain();
-    let headline = Headline::of(run, &diagnosis, downtime.as_ref(), &chain);
-    let mut notes = notes::collect(&builder, &chain, &headline);
+    let mut episodes = Episodes::of(&builder);
+    let headline = Headline::of(&builder, &episodes);
+    let mut notes = notes::collect(&builder, &episodes, &headline);
     // These read all notes, so that dropping one changes neither.
-    let tone = Tone::of(run, &chain, &notes);
+    let tone = Tone::of(run, &episodes, &notes);
     let has_fencing_gap = notes.contains(&Note::FencingGap);
 
     let mut stated = headline.topics(downtime.as_ref().and_then(|downtime| downtime.last_tenure));
@@ -92,7 +97,7 @@ fn build_explanation(run: &Run, budget: &StepBudget) -> Explanation {
     {
         stated.push(Topic::Violation(Property::LateWrite));
     }
-    topic::remove_repeats(stated, &mut chain, &mut notes);
+    topic::remove_repeats(stated, &mut episodes, &mut notes);
     notes::limit(&mut notes);
-    Explanation { diagnosis, headline, tone, chain, notes, has_fencing_gap }
+    Explanation { diagnosis, headline, tone, episodes, notes, has_fencing_gap }
 }

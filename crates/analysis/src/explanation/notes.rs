@@ -3,24 +3,24 @@
 mod collect;
 
 pub(super) use collect::collect;
-use locksim_model::causes::ObservedFault;
 use locksim_model::event::Period;
 use locksim_model::{ClientId, Duration, Property};
+use locksim_params::Key;
 
 use super::downtime::DowntimeCause;
+use super::harmless::HarmlessFault;
 use super::headline::Headline;
 use super::step::{Protection, WorkStopReason};
 use crate::assumption::Assumption;
-use crate::diagnosis::Cause;
 use crate::run::{Overlap, RejectedWrite};
 
 /// A fact that is reported apart from the chain.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Note {
-    /// Causes of the headline that no step states.
-    Causes(Vec<Cause>),
-    /// Faults that never took effect, but would cause the same violation without the others.
-    MaskedFaults(Vec<Cause>),
+    /// Settings on which the headline depends, and that no step states.
+    Settings(Vec<&'static Key>),
+    /// The faults that belong to no episode.
+    HarmlessFaults(Vec<HarmlessFault>),
     /// The property of the headline is also violated without any of the faults.
     WithoutFaults(Property),
     /// The property of the headline is also violated without any of the faults, but only because the
@@ -37,8 +37,8 @@ pub enum Note {
         property: Property,
         /// What happens.
         headline: Headline,
-        /// Those of its causes that are not stated yet.
-        causes: Vec<Cause>,
+        /// The settings that cause it, and are not stated yet.
+        settings: Vec<&'static Key>,
         /// For an overlap, the client that ends it by stopping, and what stops that client.
         until: Option<(ClientId, WorkStopReason)>,
     },
@@ -102,8 +102,6 @@ pub enum Note {
     NeverResumes(ClientId),
     /// The pool happened to hand out the right connections.
     LuckyPool,
-    /// This fault affects no client while it holds the lock.
-    MissesHolders(ObservedFault),
 
     /// Jobs are missed again and again, without any fault.
     RecurringMisses,
@@ -117,10 +115,10 @@ pub enum Note {
     LatchRule,
     /// Every client has stepped down for good or exited, so none campaigns for leadership.
     NoCandidates,
+    /// Every client has exited for good.
+    NoClients,
     /// This client still holds the lock in its next attempt, and uses it again.
     ReusesLock(ClientId),
-    /// This client becomes leader, at a time that the chain does not cover.
-    LeaderChanges(ClientId),
     /// The longest downtime, with the reasons for it that are not stated yet.
     Downtime(DowntimeNote),
     /// The simulation was stopped before the run had ended.
@@ -140,8 +138,6 @@ pub struct DowntimeNote {
     pub late_candidate: Option<ClientId>,
     /// Its duration, or `None` if that is already stated.
     pub duration: Option<Duration>,
-    /// The responsible faults.
-    pub faults: Vec<Cause>,
     /// The mechanisms that prolong it.
     pub causes: Vec<DowntimeCause>,
     /// Whether there are further reasons, which are already stated.
@@ -165,12 +161,12 @@ impl Note {
     /// The largest number of notes of a run that have a [priority](Self::priority).
     const MAX_OPTIONAL: usize = 2;
 
-    /// Returns `None` for a cause, a violation, an assumption or the truncation, which is never dropped.
+    /// Returns `None` for a setting, a fault, a violation, an assumption or the truncation, which is never dropped.
     fn priority(&self) -> Option<Priority> {
         use Note::*;
         match self {
-            Causes(_)
-            | MaskedFaults(_)
+            Settings(_)
+            | HarmlessFaults(_)
             | WithoutFaults(_)
             | LongWorkAlone { .. }
             | DeletedOtherKey { .. }
@@ -179,6 +175,7 @@ impl Note {
             | RecurringMisses
             | LockStuck(..)
             | NoCandidates
+            | NoClients
             | Violation { .. }
             | Assumption(_)
             | Truncated => None,
@@ -197,9 +194,7 @@ impl Note {
             | MissedJobs(_)
             | MissedInLockDelay(_)
             | LatchRule => Some(Priority::Medium),
-            Reacquired(_) | ReusesLock(_) | LeaderChanges(_) | MissesHolders(_) => {
-                Some(Priority::Low)
-            }
+            Reacquired(_) | ReusesLock(_) => Some(Priority::Low),
         }
     }
 

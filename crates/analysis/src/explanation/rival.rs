@@ -6,7 +6,7 @@ use locksim_model::{
     ClientId, Duration, Event, EventKind, FaultKind, Interval, ServerId, StorageCheck, Time,
 };
 
-use super::downtime::{Downtime, DowntimeCause, is_significant};
+use super::downtime::{Downtime, DowntimeCause, MIN_REPORTED_DELAY, is_significant};
 use super::holder::Holder;
 use super::step::{
     Missed, Rival, RivalAction, SkipCause, Step, StepKind, Takeover, TakeoverDelay, TokenPair,
@@ -200,6 +200,11 @@ impl Succession<'_> {
     /// Returns what kept the next client from the lock, apart from its predecessor's work.
     fn delay(&self) -> Option<TakeoverDelay> {
         let Succession { run, holder, next, .. } = *self;
+        // The wait for a holder in between belongs to the episode of that holder.
+        if next.tenure? > holder.index + 1 && run.has_several_faults() {
+            return None;
+        }
+
         let whole = Interval { from: self.waiting_since()?, to: next.acquired_at? };
         let afterward = Interval { from: holder.tenure.span.to.max(whole.from), ..whole };
         let is_blocked_by =
@@ -211,6 +216,14 @@ impl Succession<'_> {
         let is_released = holder.tenure.end_reason == Some(LockEndReason::Released);
         let release = holder.obstacle(MessageTopic::Release, holder.tenure.span.from);
 
+        let until_restart =
+            next.restarted_at.map(|to| Interval { from: holder.tenure.span.to, to });
+        if let Some(span) = until_restart.filter(|span| span.duration() >= MIN_REPORTED_DELAY)
+            && run.workload().is_leader()
+            && run.setup().client_ids().all(|client| run.waits(client, span).next().is_none())
+        {
+            return Some(TakeoverDelay::NoCandidate);
+        }
         if is_blocked_by(Blocker::LockDelay) {
             return Some(TakeoverDelay::LockDelay);
         }
@@ -299,7 +312,7 @@ pub(super) fn leads_again(run: &Run, holder: &Holder, downtime: Option<&Downtime
     }
 
     let mut terms = run.attempts().filter(|attempt| attempt.tenure == Some(holder.index));
-    let next = terms.nth(1)?;
+    let next = terms.find(|term| term.number > holder.attempt.number)?;
     let event = run.next_event(holder.tenure.event, |event| {
         next.includes(event) && matches!(event.kind, EventKind::Acquired { .. })
     })?;

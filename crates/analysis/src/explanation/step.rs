@@ -2,11 +2,13 @@
 //! the run: what happened to it, why its lock ended or survived, what its rival did, and how it
 //! ended.
 
+use std::mem::discriminant;
+
 use locksim_model::activity::Blocker;
 use locksim_model::causes::ObservedFault;
 use locksim_model::event::DisconnectionCause;
 use locksim_model::event::{Period, SkipReason, Token};
-use locksim_model::{ClientId, Duration, Fault, FaultKind, ServerId, Time};
+use locksim_model::{ClientId, Duration, FaultKind, ServerId, Time};
 
 use crate::run::RejectedWrite;
 
@@ -24,6 +26,8 @@ pub struct Step {
 pub enum StepKind {
     /// A fault that is not tied to a holder.
     Fault(ObservedFault),
+    /// A further fault of an episode, and what it does, unless that is obvious.
+    Complication(ObservedFault, Option<FaultRole>),
     /// What happened to the holder.
     Disruption(ClientId, LockHazard),
     /// Why the holder's lock ended.
@@ -36,6 +40,73 @@ pub enum StepKind {
     Rival(ClientId, Rival),
     /// How a client's work ended, and what storage did with it.
     Ending(ClientId, Ending),
+    /// Nobody sends the email of this job.
+    JobMissed(Period),
+    /// A new process replaces that of a holder.
+    Restart(ClientId, NewProcess),
+}
+
+/// The process that replaces a holder's after a crash or a shutdown.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct NewProcess {
+    /// The kind of fault that has ended its predecessor.
+    pub exit: FaultKind,
+    /// The time for which the client was down.
+    pub downtime: Duration,
+    /// What it does first.
+    pub start: ProcessStart,
+    /// Whether its predecessor is killed while its shutdown still waits for a write.
+    pub kills_writer: bool,
+    /// Whether the step leaves out what a new process lacks, for lack of room.
+    pub is_brief: bool,
+}
+
+/// What a new process does first.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum ProcessStart {
+    /// It requests the lock, which its predecessor still holds.
+    WaitsForOldLock,
+    /// It has the identity of its predecessor, and continues that tenure.
+    InheritsLock,
+    /// It requests the lock, which its predecessor no longer holds.
+    RequestsLock,
+    /// It does not request the lock, because no job is due or its update is confirmed.
+    Idles,
+}
+
+/// What a further fault does to an episode.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum FaultRole {
+    /// It makes a renewal of this holder fail.
+    BlocksRenewal(ClientId),
+    /// It keeps the release of this holder from the service.
+    BlocksRelease(ClientId),
+    /// It ends a process that is still trying to release its lock.
+    EndsRelease,
+    /// It replaces a holder by a process that inherits the lock.
+    HandsLockOn,
+    /// It replaces a process that has been timing the lease of another.
+    ResetsTimer,
+    /// It takes one server from the majority of this holder.
+    CostsServer(ClientId),
+    /// The lease of a lock that nobody renews is timed anew after it.
+    ProlongsLock,
+    /// It keeps the next holder waiting.
+    DelaysHandover,
+    /// It keeps this waiter from the lock.
+    BlocksWaiter(ClientId),
+    /// It keeps its client from running this job.
+    MissesJob(Period),
+    /// The run has a more severe outcome without it.
+    PreventsWorse,
+    /// It stops a holder before its lock ends.
+    StallsHolder,
+    /// It stops a leader that keeps its lock.
+    StallsLeader,
+    /// It ends a process that has lost the lock, and would have written its stale copy.
+    DropsStaleCopy,
+    /// It ends a process that has not acquired the lock yet.
+    EndsWait,
 }
 
 /// Something that endangers a holder's lock.
@@ -76,12 +147,14 @@ pub enum Progress {
     Acquired,
     /// It read the file, or started its job.
     Working,
-    /// It started its job, as an earlier step has said.
+    /// It started its work, as an earlier step has said.
     Started,
     /// It checked its lease and found it valid.
     Checked,
     /// It sent its write.
     Wrote,
+    /// It crashed or was shut down, and left its lock behind.
+    Exited,
 }
 
 /// The mechanism that ended a lock.
@@ -94,6 +167,8 @@ pub enum LockEnd {
         /// Who ends the lock, and when.
         timer: ExpiryTimer,
     },
+    /// The lease expired for this reason, as in an earlier step.
+    ExpiredAgain(ExpiryCause),
     /// The server's clock was set forward, so the lease expired early.
     ServerClock,
     /// The lease had expired according to this client's clock, but not according to the holder's.
@@ -258,6 +333,12 @@ pub enum Protection {
     OtherClock,
     /// The clock that times the lease is not off by enough to expire it.
     SmallClockError,
+    /// The clock is the holder's own, and only that of a contender can end the lease.
+    OwnClock,
+    /// The clock is that of this client, which does not request the lock during the tenure.
+    IdleContender(ClientId),
+    /// The clock is that of a contender, and is set back.
+    SlowContender,
     /// The lease is timed by the service, so a client's clock does not matter.
     ServiceClock,
     /// A majority of servers had stored the lock before it was granted.
@@ -419,6 +500,8 @@ pub enum TakeoverDelay {
     SuspendedLease,
     /// The waiter's library first asks the old leader for its state, for this long.
     PredecessorCheck(Duration),
+    /// No client wants the lock until this one restarts.
+    NoCandidate,
     /// The waiter notices only when it next polls.
     Polling,
     /// The waiter sleeps until the lease that it last saw would expire, because no message about a
@@ -514,6 +597,10 @@ pub enum NearMissReason {
     LockDelay,
     /// It arrives while a server is down, and before anyone else has acquired the lock.
     ServerDown,
+    /// It replaces only the same update, which another process of its client has made.
+    SameUpdate,
+    /// It arrives when no other client wants the lock.
+    NoContender,
     /// It arrives within its lease, which a server that has lost the lock waits out.
     RestartDelay {
         /// Whether the writer then releases its other keys, which frees the lock sooner.
@@ -525,6 +612,8 @@ pub enum NearMissReason {
     AlreadySkipped(ClientId),
     /// It happens to arrive before this next holder reads.
     BeforeRead(ClientId),
+    /// It replaces only the repeat of an update that it has read.
+    ReplacesRepeat,
     /// No other client happens to write in between, or to send the same email.
     NoConflict,
 }
@@ -562,8 +651,11 @@ impl NearMissReason {
             | NearMissReason::RestartDelay { .. }
             | NearMissReason::RecordedJob => false,
             NearMissReason::ServerDown
+            | NearMissReason::NoContender
+            | NearMissReason::SameUpdate
             | NearMissReason::AlreadySkipped(_)
             | NearMissReason::BeforeRead(_)
+            | NearMissReason::ReplacesRepeat
             | NearMissReason::NoConflict => true,
         }
     }
@@ -585,14 +677,32 @@ impl StepKind {
 
 impl Step {
     /// Returns the injected fault that the step names.
-    pub fn fault(&self) -> Option<Fault> {
+    pub fn fault(&self) -> Option<ObservedFault> {
         match self.kind {
             StepKind::Fault(observed)
+            | StepKind::Complication(observed, _)
             | StepKind::Disruption(_, LockHazard::Fault { fault: observed, .. })
             | StepKind::LockEnd(_, LockEnd::KeyLost(observed) | LockEnd::Revoked(observed)) => {
-                Some(observed.fault)
+                Some(observed)
             }
             _ => None,
         }
+    }
+
+    /// Returns whether the step names a fault that only keeps another client from its episode's lock.
+    pub(super) fn is_borrowed(&self) -> bool {
+        use FaultRole::{BlocksWaiter, DelaysHandover, MissesJob, ResetsTimer};
+        matches!(
+            self.kind,
+            StepKind::Complication(
+                _,
+                Some(BlocksWaiter(_) | DelaysHandover | MissesJob(_) | ResetsTimer)
+            )
+        )
+    }
+
+    /// Returns whether both steps answer the same question about the same event.
+    pub(super) fn is_about_same(&self, other: &Step) -> bool {
+        self.event == other.event && discriminant(&self.kind) == discriminant(&other.kind)
     }
 }

@@ -3,7 +3,7 @@
 use locksim_model::OutcomeClass;
 use serde::{Deserialize, Serialize};
 
-use super::chain::Chain;
+use super::episode::Episodes;
 use super::notes::{Note, StepdownEffect};
 use super::step::StepKind;
 use crate::run::Run;
@@ -23,8 +23,9 @@ pub enum Tone {
 impl Tone {
     /// Returns `None` if the outcome of the run is unknown, or is good only because of an assumption
     /// that no real client meets.
-    pub(super) fn of(run: &Run, chain: &Chain, notes: &[Note]) -> Option<Tone> {
-        let has_lucky_step = chain.has(StepKind::is_luck) && !run.is_safe_at_any_timing();
+    pub(super) fn of(run: &Run, episodes: &Episodes, notes: &[Note]) -> Option<Tone> {
+        let has_lucky_step = episodes.iter().any(|chain| chain.has(StepKind::is_luck))
+            && !run.is_safe_at_any_timing();
         let is_needed_stepdown = notes.contains(&Note::Stepdown(StepdownEffect::PreservedSafety));
         Some(match run.trace.outcome.class() {
             OutcomeClass::Incomplete => return None,

@@ -6,22 +6,23 @@ use locksim_params::schema::{self, Key};
 
 use super::chain::Chain;
 use super::downtime::DowntimeCause;
-use super::headline::Headline;
+use super::episode::Episodes;
+use super::headline::{Headline, IntervalSummary};
 use super::notes::Note;
 use super::step::{
-    Ending, ExpiryCause, LockEnd, LockHazard, NearMissReason, Protection, Rival, RivalAction,
-    SkipCause, Step, StepKind, Takeover, TakeoverDelay, WorkStopReason, WriterState,
+    Ending, ExpiryCause, ExpiryTimer, LockEnd, LockHazard, NearMissReason, Protection, Rival,
+    RivalAction, SkipCause, Step, StepKind, Takeover, TakeoverDelay, WorkStopReason, WriterState,
 };
-use crate::assumption::{Assumption, hides_server};
-use crate::diagnosis::Cause;
+use crate::assumption::Assumption;
+use crate::sort::CompactSort as _;
 
 /// Something that an explanation states at most once.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub(super) enum Topic {
-    /// A fault or a setting.
-    Cause(Cause),
-    /// What any one fault does to the run.
-    FaultEffect,
+    /// A setting.
+    Setting(&'static Key),
+    /// The mechanism by which a lease expires.
+    Expiry(ExpiryCause),
     /// An assumption.
     Assumption(Assumption),
     /// That a property is violated.
@@ -44,19 +45,26 @@ pub(super) enum Topic {
     Delay(Option<usize>, DowntimeCause),
 }
 
-/// Removes from `chain` and `notes` whatever is `stated`, or what an earlier step or note states.
-pub(super) fn remove_repeats(mut stated: Vec<Topic>, chain: &mut Chain, notes: &mut Vec<Note>) {
-    for step in &mut chain.steps {
-        if let StepKind::Rival(
-            _,
-            Rival::Takeover(Takeover { leaderless, .. }) | Rival::LeadsAgain { leaderless },
-        ) = &mut step.kind
-            && leaderless.is_some()
-            && stated.contains(&Topic::Downtime(chain.tenure))
-        {
-            *leaderless = None;
+/// Removes from `episodes` and `notes` whatever is `stated`, or what an earlier step or note states.
+pub(super) fn remove_repeats(
+    mut stated: Vec<Topic>,
+    episodes: &mut Episodes,
+    notes: &mut Vec<Note>,
+) {
+    let steps_down = |kind: &StepKind| matches!(kind, StepKind::Ending(_, Ending::Abort { .. }));
+    if episodes.others.iter().any(|chain| chain.has(steps_down)) {
+        stated.push(Topic::Violation(Property::Stepdown));
+    }
+
+    let mut chains: Vec<&mut Chain> = episodes.others.iter_mut().collect();
+    chains.push(&mut episodes.worst);
+    chains.compact_sort_by_key(|chain| chain.first_event());
+    for chain in chains {
+        for step in &mut chain.steps {
+            let topics = step.topics(chain.tenure);
+            step.remove(&stated, chain.tenure);
+            stated.extend(topics);
         }
-        stated.extend(step.topics(chain.tenure));
     }
 
     notes.retain_mut(|note| {
@@ -68,21 +76,8 @@ pub(super) fn remove_repeats(mut stated: Vec<Topic>, chain: &mut Chain, notes: &
     });
 }
 
-/// Removes the causes that are `stated`. Two faults can be equal, and one mention then stands for
-/// only one of them.
-fn remove_stated(causes: &mut Vec<Cause>, stated: &[Topic]) {
-    for topic in stated {
-        if let Some(index) = causes.iter().position(|cause| *topic == Topic::Cause(*cause)) {
-            causes.remove(index);
-        }
-    }
-    if stated.contains(&Topic::Assumption(Assumption::BareMajority)) {
-        causes.retain(|cause| !matches!(cause, Cause::Fault(fault) if hides_server(fault)));
-    }
-}
-
 fn settings(keys: &[&'static Key]) -> Vec<Topic> {
-    keys.iter().map(|key| Topic::Cause(Cause::Setting(key))).collect()
+    keys.iter().map(|key| Topic::Setting(key)).collect()
 }
 
 impl Note {
@@ -90,32 +85,25 @@ impl Note {
     fn remove(&mut self, stated: &[Topic]) -> bool {
         let is_repeat = self.subject().is_some_and(|subject| stated.contains(&subject));
         match self {
-            Note::Causes(causes) | Note::MaskedFaults(causes) => {
-                remove_stated(causes, stated);
-                !causes.is_empty()
+            Note::Settings(keys) => {
+                keys.retain(|key| !stated.contains(&Topic::Setting(key)));
+                !keys.is_empty()
             }
-            Note::Violation { causes, .. } => {
-                remove_stated(causes, stated);
-                !is_repeat || !causes.is_empty()
+            Note::Violation { settings: keys, .. } => {
+                keys.retain(|key| !stated.contains(&Topic::Setting(key)));
+                !is_repeat || !keys.is_empty()
             }
             Note::Downtime(downtime) => {
-                let count = downtime.faults.len() + downtime.causes.len();
-                let has_mechanism = !downtime.causes.is_empty();
-                remove_stated(&mut downtime.faults, stated);
+                let count = downtime.causes.len();
                 let tenure = downtime.tenure;
                 downtime.causes.retain(|cause| !stated.contains(&Topic::Delay(tenure, *cause)));
-                downtime.is_partial = downtime.faults.len() + downtime.causes.len() < count;
+                downtime.is_partial |= downtime.causes.len() < count;
                 if is_repeat {
                     downtime.duration = None;
                 }
 
                 // Waiting for a client that is merely paused is not worth reporting.
-                !downtime.causes.is_empty()
-                    || (!downtime.faults.is_empty() && (has_mechanism || is_repeat))
-                    || (downtime.is_without_leader && !is_repeat)
-            }
-            Note::MissesHolders(observed) => {
-                !is_repeat && !stated.contains(&Topic::Cause(Cause::Fault(observed.fault)))
+                !downtime.causes.is_empty() || (downtime.is_without_leader && !is_repeat)
             }
             _ => !is_repeat,
         }
@@ -123,14 +111,13 @@ impl Note {
 
     /// Returns the topic that makes the note unnecessary if it is already stated.
     fn subject(&self) -> Option<Topic> {
-        let setting = |key| Topic::Cause(Cause::Setting(key));
         Some(match self {
             Note::Violation { property, .. } => Topic::Violation(*property),
 
             Note::Overwrite { victim, .. } => Topic::LostWrite(*victim),
-            Note::DeletedOtherKey { .. } => setting(&schema::RELEASE),
-            Note::RenewedOtherKey { .. } | Note::RecreatedKey(_) => setting(&schema::EXTEND),
-            Note::MissedInLockDelay(_) => setting(&schema::LOCK_DELAY),
+            Note::DeletedOtherKey { .. } => Topic::Setting(&schema::RELEASE),
+            Note::RenewedOtherKey { .. } | Note::RecreatedKey(_) => Topic::Setting(&schema::EXTEND),
+            Note::MissedInLockDelay(_) => Topic::Setting(&schema::LOCK_DELAY),
             Note::ReusesLock(_) => Topic::Reuse,
             Note::Reacquired(_) => Topic::Reacquisition,
             Note::Rejection(_) => Topic::Rejection,
@@ -139,11 +126,10 @@ impl Note {
             | Note::UnguardedWrite(_)
             | Note::OldPrimaryWrite(_)
             | Note::NeverResumes(_) => Topic::Luck,
-            Note::MissesHolders(_) => Topic::FaultEffect,
             Note::Downtime(downtime) => Topic::Downtime(downtime.tenure),
             Note::Assumption(assumption) => Topic::Assumption(*assumption),
-            Note::Causes(_)
-            | Note::MaskedFaults(_)
+            Note::Settings(_)
+            | Note::HarmlessFaults(_)
             | Note::SparedWaiter { .. }
             | Note::WithoutFaults(_)
             | Note::LongWorkAlone { .. }
@@ -157,20 +143,18 @@ impl Note {
             | Note::LatchRule
             | Note::Stepdown(_)
             | Note::NoCandidates
-            | Note::LeaderChanges(_)
+            | Note::NoClients
             | Note::Truncated => return None,
         })
     }
 
     /// Returns all that the note states.
     fn topics(&self) -> Vec<Topic> {
-        let of_causes = |causes: &[Cause]| causes.iter().copied().map(Topic::Cause).collect();
         let mut topics: Vec<Topic> = match self {
-            Note::Causes(causes) | Note::MaskedFaults(causes) => of_causes(causes),
-            Note::Violation { headline, causes, .. } => {
-                [headline.topics(None), of_causes(causes)].concat()
+            Note::Settings(keys) => settings(keys),
+            Note::Violation { headline, settings: keys, .. } => {
+                [headline.topics(None), settings(keys)].concat()
             }
-            Note::Downtime(downtime) => of_causes(&downtime.faults),
             Note::SparedWaiter { .. } => vec![Topic::Luck],
             _ => Vec::new(),
         };
@@ -183,27 +167,49 @@ impl Headline {
     /// Returns what the headline states. The longest downtime follows the tenure `before_downtime`.
     pub(super) fn topics(&self, before_downtime: Option<usize>) -> Vec<Topic> {
         match self {
-            Headline::NoLeader(_) | Headline::LateCandidate(..) | Headline::NoProgress(_) => {
-                vec![Topic::Downtime(before_downtime)]
-            }
+            Headline::NoLeader(IntervalSummary { count: 1, .. })
+            | Headline::LateCandidate(..)
+            | Headline::NoProgress(_) => vec![Topic::Downtime(before_downtime)],
             Headline::GivesUp { late_writer: Some(_), .. } => {
                 vec![Topic::Violation(Property::LateWrite)]
             }
-            Headline::JobsMissed(first, last) => {
+            Headline::JobsMissed(first, last, _) => {
                 vec![Topic::MissedJobs(last.number() - first.number() + 1)]
             }
-            Headline::WorkOverlap(_) => vec![Topic::Violation(Property::LeaseOverlap)],
+            Headline::ManyJobsMissed(count) => vec![Topic::MissedJobs(*count)],
+            Headline::WorkOverlap(_) | Headline::WorkOverlaps(_) => {
+                vec![Topic::Violation(Property::LeaseOverlap)]
+            }
             _ => Vec::new(),
         }
     }
 }
 
 impl Step {
+    /// Removes the details that are `stated`. Its chain follows the tenure with the index `tenure`.
+    fn remove(&mut self, stated: &[Topic], tenure: Option<usize>) {
+        match &mut self.kind {
+            StepKind::Rival(
+                _,
+                Rival::Takeover(Takeover { leaderless, .. }) | Rival::LeadsAgain { leaderless },
+            ) if stated.contains(&Topic::Downtime(tenure)) => *leaderless = None,
+            StepKind::LockEnd(_, end) => {
+                if let Some(topic @ Topic::Expiry(cause)) = end.expiry_topic()
+                    && stated.contains(&topic)
+                {
+                    *end = LockEnd::ExpiredAgain(cause);
+                }
+            }
+            _ => {}
+        }
+    }
+
     /// Returns what the step states. Its chain follows the tenure with the index `tenure`.
     fn topics(&self, tenure: Option<usize>) -> Vec<Topic> {
         let delay = |cause| Topic::Delay(tenure, cause);
         let mut topics = match &self.kind {
-            StepKind::Fault(_) => Vec::new(),
+            StepKind::Fault(_) | StepKind::Complication(..) | StepKind::JobMissed(_) => Vec::new(),
+            StepKind::Restart(..) => Vec::new(),
             StepKind::Disruption(_, disruption) => disruption.topics(),
             StepKind::LockEnd(_, end) => end.topics(&delay),
             StepKind::LockKept(_, Protection::MinimumHold) => {
@@ -239,9 +245,6 @@ impl Step {
             StepKind::Ending(_, ending) => ending.topics(&delay),
         };
 
-        if let Some(fault) = self.fault() {
-            topics.extend([Topic::Cause(Cause::Fault(fault)), Topic::FaultEffect]);
-        }
         if self.kind.is_luck() {
             topics.push(Topic::Luck);
         }
@@ -267,6 +270,17 @@ impl LockHazard {
 }
 
 impl LockEnd {
+    /// Returns the topic of an expiry, unless an outage or a failover makes that one of a kind.
+    fn expiry_topic(&self) -> Option<Topic> {
+        match *self {
+            LockEnd::Expired {
+                cause,
+                timer: ExpiryTimer { restarted_by: None, is_in_outage: false, .. },
+            } => Some(Topic::Expiry(cause)),
+            _ => None,
+        }
+    }
+
     fn topics(&self, delay: &dyn Fn(DowntimeCause) -> Topic) -> Vec<Topic> {
         use schema::{HOLD, LEASE, POOL, RELEASE, RENEW, UNLOCK, WORK};
         match *self {
@@ -285,9 +299,11 @@ impl LockEnd {
                     }
                     _ => Vec::new(),
                 };
-                topics.extend([Topic::Cause(Cause::Setting(&LEASE)), delay(DowntimeCause::Expiry)]);
+                topics.extend([Topic::Setting(&LEASE), delay(DowntimeCause::Expiry)]);
+                topics.extend(self.expiry_topic());
                 topics
             }
+            LockEnd::CopyExpired => vec![delay(DowntimeCause::Expiry)],
             LockEnd::KeepaliveTimeout => vec![delay(DowntimeCause::Keepalive)],
             LockEnd::NodeFailed => settings(&[&schema::NODE_CHECK]),
             LockEnd::NotReplicated => vec![Topic::Assumption(Assumption::LaggingReplica)],
@@ -325,7 +341,7 @@ impl Takeover {
             topics.push(Topic::Violation(Property::LeaseOverlap));
         }
         if matches!(self.action, RivalAction::RepeatsJob { skew: Some(_), .. }) {
-            topics.push(Topic::Cause(Cause::Setting(&schema::STARTS)));
+            topics.push(Topic::Setting(&schema::STARTS));
         }
         topics
     }
@@ -346,7 +362,7 @@ impl Ending {
             Ending::Abort {
                 reason: WorkStopReason::RenewalDeadline | WorkStopReason::HungRenewal,
                 ..
-            } => (Some(Topic::Cause(Cause::Setting(&schema::DEADLINE))), None),
+            } => (Some(Topic::Setting(&schema::DEADLINE)), None),
             Ending::Abort { .. }
             | Ending::Duplicate(_)
             | Ending::Completes(_)

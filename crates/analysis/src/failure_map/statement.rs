@@ -37,7 +37,7 @@ impl Statement {
                 EventKind::Releasing | EventKind::ReleaseDeferred { .. } => {
                     Some(Statement::Release)
                 }
-                EventKind::Finished | EventKind::Retrying => None,
+                EventKind::Finished | EventKind::Retrying | EventKind::Restarted => None,
                 EventKind::Aborted { reason } if reason.was_waiting() => None,
                 EventKind::Paused { .. } => {
                     let pause = trace.causes.faults.iter().find(|pause| pause.event == index);

@@ -1,10 +1,13 @@
 //! Looks up the causes that the model has recorded, by attempt, tenure and write.
 
 use locksim_model::activity::{Activity, Blocker};
-use locksim_model::causes::{ActivitySpan, Denial, EndingFault, FailedMessages, SentWrite};
+use locksim_model::causes::{
+    ActivitySpan, Denial, EndingFault, FailedMessages, ObservedFault, SentWrite,
+};
 use locksim_model::event::{DisconnectionCause, LockEndReason, MessageTopic};
 use locksim_model::fact::{AbandonReason, LeaseOrigin, MessageFate};
 use locksim_model::{ClientId, Duration, EventKind, Interval, Route, Time};
+use locksim_params::Scenario;
 
 use super::Run;
 use super::types::{
@@ -15,6 +18,26 @@ use super::types::{
 const MIN_FAILURE_DURATION: Duration = Duration::from_millis(100);
 
 impl Run {
+    /// Iterates over the effects of the faults that the user has chosen one by one. Those of a built-in
+    /// scenario are its premise, which the sentence above the run states.
+    pub fn chosen_faults(&self) -> impl Iterator<Item = &ObservedFault> {
+        let is_custom = self.params().scenario == Scenario::Custom;
+        let effects = if is_custom { Some(self.trace.causes.effects()) } else { None };
+        effects.into_iter().flatten()
+    }
+
+    /// Returns whether more than one of the [chosen faults](Self::chosen_faults) takes effect.
+    pub fn has_several_faults(&self) -> bool {
+        self.chosen_faults().count() > 1
+    }
+
+    /// Returns whether a fault makes a message fail, or holds up a client.
+    pub(crate) fn is_felt(&self, fault: &ObservedFault) -> bool {
+        let causes = &self.trace.causes;
+        causes.failed_messages.iter().any(|streak| streak.fault == fault.id)
+            || causes.activities.iter().flatten().any(|own| own.fault == Some(fault.id))
+    }
+
     /// Returns the streaks of an attempt's messages on `topic` that fail, in either direction.
     pub fn failed_messages(
         &self,
@@ -57,7 +80,9 @@ impl Run {
     ) -> impl Iterator<Item = (Interval, DisconnectionCause)> {
         self.trace.events.iter().filter_map(move |event| match event.kind {
             EventKind::StillDisconnected { cause, until } if event.client() == Some(client) => {
-                Some((Interval { from: event.at, to: until }, cause))
+                // A new process has new connections.
+                let restart = self.restart_after(self.attempt_at(client, event.at));
+                Some((Interval { from: event.at, to: until.min(restart.unwrap_or(until)) }, cause))
             }
             _ => None,
         })
@@ -124,6 +149,21 @@ impl Run {
         attempt: &'a ClientAttempt,
     ) -> impl Iterator<Item = &'a AcceptedWrite> {
         self.accepted_writes.iter().filter(move |write| self.is_sent_in(&write.sent, attempt))
+    }
+
+    /// Returns the attempt by which the tenure at `index` is told, if a client learns of its grant. That
+    /// is the first, unless a process that inherits the lock fails too.
+    pub fn holder_attempt(&self, index: usize) -> Option<&ClientAttempt> {
+        let holders = || self.attempts().filter(move |attempt| attempt.tenure == Some(index));
+        let is_failed_heir = |attempt: &&ClientAttempt| {
+            attempt.restarted_at.is_some()
+                && (attempt.exited_at().or(attempt.lock_lost_at).is_some()
+                    || attempt.aborted.is_some()
+                    || attempt.hangs_forever())
+        };
+        let heir =
+            self.tenures[index].inherited_by.and_then(|_| holders().filter(is_failed_heir).last());
+        heir.or_else(|| holders().next())
     }
 
     /// Returns the attempt during which a client's event occurs.

@@ -112,7 +112,8 @@ impl Run {
             | JobDue { .. }
             | JobSkipped { .. }
             | ShutDown { .. }
-            | Crashed) => kind,
+            | Crashed
+            | Restarted) => kind,
             // Events are hidden by default.
             _ => return None,
         })
@@ -151,10 +152,14 @@ impl Run {
     }
 }
 
-/// Returns whether an event reveals the time to the client: a timer fires, or it checks its lease.
+/// Returns whether an event reveals the time to the client: it starts, a timer fires, or it checks its
+/// lease.
 fn reads_clock(kind: EventKind) -> bool {
     matches!(
         kind,
-        EventKind::JobDue { .. } | EventKind::LeaseChecked { .. } | EventKind::Aborted { .. }
+        EventKind::Restarted
+            | EventKind::JobDue { .. }
+            | EventKind::LeaseChecked { .. }
+            | EventKind::Aborted { .. }
     )
 }

@@ -2,7 +2,7 @@
 
 use locksim_model::event::{Attempt, LockEndReason, Node, SkipReason};
 use locksim_model::trace::{Span, SpanKind};
-use locksim_model::{ClientId, Event, EventKind, Interval, RunEndReason, Time, Trace};
+use locksim_model::{ClientId, Event, EventKind, Generation, Interval, RunEndReason, Time, Trace};
 use locksim_params::PauseMeaning;
 
 use super::NEVER;
@@ -21,7 +21,7 @@ pub fn client_attempts(id: ClientId, trace: &Trace) -> (ClientAttempt, Vec<Clien
     // An etcd client renews right after it acquires the lock. That renewal is not worth reporting.
     let min_renewal_gap = trace.setup.renewal_interval() * 3 / 4;
     let own = trace.events.iter().enumerate().filter(|(_, event)| event.client() == Some(id));
-    for (event, Event { at, kind, .. }) in own {
+    for (event, Event { at, kind, generation, .. }) in own {
         let at = *at;
         match *kind {
             EventKind::LockRequested => {
@@ -85,6 +85,12 @@ pub fn client_attempts(id: ClientId, trace: &Trace) -> (ClientAttempt, Vec<Clien
             EventKind::ReleaseFailed { keeps_lock: true } => client.leaked_at = Some(at),
             EventKind::Finished => client.finished_at = at,
             EventKind::Retrying => attempts.push(begin_next_attempt(&mut client, at)),
+            EventKind::Restarted => {
+                attempts.push(begin_next_attempt(&mut client, at));
+                end_process_faults(&mut attempts, at);
+                client.generation = *generation;
+                client.restarted_at = Some(at);
+            }
             EventKind::MessageDelayed { route, topic, by: delay } => {
                 client.delayed_messages.push(DelayedMessage { event, at, route, topic, delay });
             }
@@ -106,14 +112,28 @@ pub fn client_attempts(id: ClientId, trace: &Trace) -> (ClientAttempt, Vec<Clien
 
 /// Replaces `current` by the client's next attempt, and returns the finished one.
 fn begin_next_attempt(current: &mut ClientAttempt, at: Time) -> ClientAttempt {
-    let next = new_attempt(current.id, current.number.next(), at);
+    let next = ClientAttempt {
+        generation: current.generation,
+        ..new_attempt(current.id, current.number.next(), at)
+    };
     std::mem::replace(current, next)
+}
+
+/// Ends the pauses and hangs of `attempts` at a restart, because they do not affect the new process.
+fn end_process_faults(attempts: &mut [ClientAttempt], restart: Time) {
+    for attempt in attempts {
+        for span in attempt.pauses.iter_mut().chain(&mut attempt.hangs) {
+            span.to = span.to.min(restart);
+        }
+    }
 }
 
 fn new_attempt(id: ClientId, number: Attempt, started_at: Time) -> ClientAttempt {
     ClientAttempt {
         id,
         number,
+        generation: Generation::FIRST,
+        restarted_at: None,
         started_at,
         requested_at: None,
         acquired_at: None,
@@ -147,10 +167,16 @@ fn new_attempt(id: ClientId, number: Attempt, started_at: Time) -> ClientAttempt
 pub fn tenures(trace: &Trace) -> Vec<Tenure> {
     let mut tenures: Vec<Tenure> = Vec::new();
     let mut ends = trace.causes.lock_ends.iter().copied();
-    for (event, Event { at, kind, .. }) in trace.events.iter().enumerate() {
+    for (event, Event { at, kind, generation, .. }) in trace.events.iter().enumerate() {
         let (client, token) = match *kind {
             EventKind::Granted { client, token } => (client, token),
             EventKind::StaleLockRestored { client } => (client, None),
+            EventKind::LockInherited { .. } => {
+                if let Some(tenure) = tenures.last_mut() {
+                    tenure.inherited_by = Some(*generation);
+                }
+                continue;
+            }
             EventKind::LockEnded { client, reason } => {
                 let end = ends.next();
                 let is_open =
@@ -168,6 +194,8 @@ pub fn tenures(trace: &Trace) -> Vec<Tenure> {
         let span = Interval { from: *at, to: NEVER };
         tenures.push(Tenure {
             client,
+            generation: *generation,
+            inherited_by: None,
             token,
             event,
             span,

@@ -20,7 +20,7 @@ use locksim_model::causes::SentWrite;
 use locksim_model::event::{LockEndReason, Write};
 use locksim_model::property::Proof;
 use locksim_model::{
-    ClientId, Event, EventKind, FaultKind, Property, Setup, Time, Trace, WorkloadKind,
+    ClientId, Event, EventKind, FaultKind, ProcessId, Property, Setup, Time, Trace, WorkloadKind,
 };
 use locksim_params::{Params, PauseMeaning, Resolved};
 pub use progress::ScheduledJob;
@@ -46,7 +46,7 @@ pub struct Run {
     pub trace: Trace,
     /// The first attempt of each client, indexed by client.
     pub first_attempts: Vec<ClientAttempt>,
-    /// All attempts after each client's first: retries, and later runs of a scheduled job.
+    /// All attempts after each client's first: retries, restarts, and later runs of a scheduled job.
     pub later_attempts: Vec<ClientAttempt>,
     /// The intervals during which a client held the lock, in chronological order.
     pub tenures: Vec<Tenure>,
@@ -130,6 +130,7 @@ impl Run {
             }
         }
         run.complete_tenures();
+        run.feature_faulty_jobs();
         for client in run.first_attempts.iter_mut().chain(&mut run.later_attempts) {
             client.resolve_tenure(&run.tenures);
         }
@@ -149,7 +150,7 @@ impl Run {
                 self.keys.iter().filter(|key| is_held_at_grant(key, tenure)).count();
 
             let attempts = self.first_attempts.iter().chain(&self.later_attempts);
-            let mut attempts = attempts.filter(|client| client.id == tenure.client);
+            let mut attempts = attempts.filter(|client| tenure.belongs_to(client.process()));
             let is_within =
                 |expiry: &Time| tenure.span.contains(*expiry) && *expiry > tenure.span.from;
             if tenure.end_reason == Some(LockEndReason::Expired)
@@ -206,6 +207,22 @@ impl Run {
         later.unwrap_or(self.first_attempt(id))
     }
 
+    /// Returns when the process that makes `attempt` is replaced by a new one, if it ever is.
+    pub fn restart_after(&self, attempt: &ClientAttempt) -> Option<Time> {
+        let mut later = self.later_attempts.iter();
+        later.find(|later| attempt.process().precedes(later.process()))?.restarted_at
+    }
+
+    /// Returns whether `event`, which must concern `client`, is about a process that a restart has
+    /// already replaced.
+    pub fn concerns_replaced_process(&self, event: &Event, client: ClientId) -> bool {
+        let is_later = |attempt: &ClientAttempt| {
+            attempt.restarted_at.is_some_and(|at| at <= event.at)
+                && event.process_of(client).precedes(attempt.process())
+        };
+        self.later_attempts.iter().any(is_later)
+    }
+
     /// Returns whether the events at two indices of the trace have the same actor and kind.
     pub fn are_alike(&self, one: usize, other: usize) -> bool {
         let identity = |index: usize| {
@@ -215,11 +232,14 @@ impl Run {
         identity(one) == identity(other)
     }
 
-    /// Returns the attempt during which the tenure at `index` occurred. Falls back to the holder's
-    /// first attempt if the tenure belongs to no attempt.
+    /// Returns the attempt during which the tenure at `index` occurred. Falls back to the first
+    /// attempt of the holder's process if the tenure belongs to no attempt.
     pub fn attempt_for_tenure(&self, index: usize) -> &ClientAttempt {
         let owner = self.attempts().find(|client| client.tenure == Some(index));
-        owner.unwrap_or(self.first_attempt(self.tenures[index].client))
+        let tenure = &self.tenures[index];
+        owner
+            .or_else(|| self.attempts().find(|attempt| tenure.belongs_to(attempt.process())))
+            .unwrap_or(self.first_attempt(tenure.client))
     }
 
     /// Returns whether a tenure started because a client-go renewal reacquired a lost lock.
@@ -243,10 +263,10 @@ impl Run {
         Some(from + self.trace.events.get(from..)?.iter().position(matches)?)
     }
 
-    /// Returns the first event after the grant of `tenure` in which its client acquires a lock.
+    /// Returns the first event after the grant of `tenure` in which its process acquires a lock.
     pub(crate) fn acquired_event(&self, tenure: &Tenure) -> Option<usize> {
         self.next_event(tenure.event, |event| {
-            event.client() == Some(tenure.client)
+            event.client().is_some_and(|client| tenure.belongs_to(event.process_of(client)))
                 && matches!(event.kind, EventKind::Acquired { .. })
         })
     }
@@ -377,9 +397,10 @@ impl Run {
         self.rejected_writes.iter().find(|rejected| !rejected.is_late)
     }
 
-    /// Returns whether a client holds the lock at `at`, according to the service.
+    /// Returns whether the process that a client runs at `at` holds the lock, according to the service.
     pub(crate) fn holds_lock(&self, client: ClientId, at: Time) -> bool {
-        self.tenures.iter().any(|tenure| tenure.client == client && tenure.span.contains(at))
+        self.tenure_at(at)
+            .is_some_and(|tenure| tenure.belongs_to(self.attempt_at(client, at).process()))
     }
 
     /// Returns the tenure that is active at `at`.
@@ -442,17 +463,19 @@ impl Run {
         };
 
         let mut holder = None;
-        let mut deadlines = [Time::ZERO; ClientId::MAX];
+        let mut deadlines: Vec<(ProcessId, Time)> = Vec::new();
         for (index, event) in self.trace.events.iter().enumerate() {
             match event.kind {
-                EventKind::Granted { client, .. } | EventKind::StaleLockRestored { client } => {
-                    holder = Some(client)
-                }
+                EventKind::Granted { client, .. }
+                | EventKind::StaleLockRestored { client }
+                | EventKind::LockInherited { client } => holder = Some(event.process_of(client)),
                 EventKind::LockEnded { .. } => holder = None,
                 EventKind::Acquired { until, .. } | EventKind::Renewed { until }
                     if let Some(client) = event.client() =>
                 {
-                    deadlines[client.index()] = until
+                    let process = event.process_of(client);
+                    deadlines.retain(|(other, _)| *other != process);
+                    deadlines.push((process, until));
                 }
                 EventKind::WriteAccepted { write, version }
                     if let Some(&sent) = self.trace.causes.write_at(index) =>
@@ -466,8 +489,10 @@ impl Run {
                         sent,
                         version,
                         is_late,
-                        has_lock: holder == Some(write.client),
-                        has_lease: event.at < deadlines[write.client.index()],
+                        has_lock: holder == Some(write.sender()),
+                        has_lease: deadlines
+                            .iter()
+                            .any(|&(process, until)| process == write.sender() && event.at < until),
                         authors,
                         overwritten,
                         is_duplicate: proves(Property::Duplicate, index),

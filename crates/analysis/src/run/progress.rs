@@ -1,5 +1,6 @@
 //! Tracks whether work gets done: scheduled jobs, downtime, and overlapping work.
 
+use locksim_model::activity::Activity;
 use locksim_model::engine::OutcomeTracker;
 use locksim_model::event::{Observer as _, Period, SkipReason};
 use locksim_model::{
@@ -9,6 +10,7 @@ use locksim_model::{
 use super::types::{ClientAttempt, Overlap};
 use super::{Interval, NEVER, Run, events, sorted_unique};
 use crate::repetition::RepetitionIndex;
+use crate::sort::CompactSort as _;
 
 /// The number of distinct job periods that the diagram shows from the start of a run. It also shows
 /// the last two.
@@ -177,6 +179,19 @@ fn longest_overlap(overlaps: &[Overlap]) -> Option<&Overlap> {
 }
 
 impl Run {
+    /// Features every job period in which one of several faults begins, because it may have an episode.
+    pub(super) fn feature_faulty_jobs(&mut self) {
+        if !self.has_several_faults() {
+            return;
+        }
+        for fault in self.trace.causes.effects() {
+            let begun = self.jobs.partition_point(|job| job.due <= fault.span.from);
+            if let Some(job) = self.jobs[..begun].last_mut() {
+                job.is_featured = true;
+            }
+        }
+    }
+
     /// Returns the longest interval in which several clients work at the same time. If an earlier
     /// overlap is at least 90% as long, returns the earliest such overlap instead.
     pub fn longest_work_overlap(&self) -> Option<&Overlap> {
@@ -203,6 +218,70 @@ impl Run {
     /// Returns the longest interval in which no client works.
     pub fn longest_idle_interval(&self) -> Option<Interval> {
         self.idle_intervals.iter().copied().max_by_key(Interval::duration)
+    }
+
+    /// Returns the intervals between two times in which a leader works. Unlike an idle interval, one of
+    /// them goes on while no candidate is running, and when a leader resumes that has lost its lock.
+    pub(crate) fn gaps_in_work(&self) -> Vec<Interval> {
+        let mut tracker = OutcomeTracker::default();
+        let mut gaps: Vec<Interval> = Vec::new();
+        let mut stopped_at = None;
+        let mut elected_at = None;
+        let mut deposed = [false; ClientId::MAX];
+        for event in &self.trace.events {
+            tracker.observe(*event);
+            let is_election = matches!(event.kind, EventKind::Acquired { .. });
+            if let Some(client) = event.client()
+                && (is_election || matches!(event.kind, EventKind::Resumed | EventKind::HangEnded))
+            {
+                deposed[client.index()] = !is_election && !self.holds_lock(client, event.at);
+            }
+
+            if is_election {
+                elected_at = Some(event.at);
+            }
+            if tracker.working_clients().any(|client| !deposed[client.index()]) {
+                let gap = stopped_at.take().map(|from| Interval { from, to: event.at });
+                gaps.extend(gap.filter(|gap| gap.from < gap.to));
+            } else if elected_at.is_some() && stopped_at.is_none() {
+                // A leader that steps down in the instant in which it resumes has done no work.
+                let last = gaps.pop_if(|last| last.to == event.at && elected_at != Some(event.at));
+                stopped_at = Some(last.map_or(event.at, |last| last.from));
+            }
+        }
+        gaps
+    }
+
+    /// Returns the [gaps](Self::gaps_in_work), and the times in which a leader waits for a delayed write.
+    pub(crate) fn gaps_in_progress(&self) -> Vec<Interval> {
+        let delays = self.trace.causes.activities.iter().flatten().filter(|own| {
+            own.activity == Activity::Writing && own.fault.is_some() && own.span.to != NEVER
+        });
+        let mut gaps = self.gaps_in_work();
+        gaps.extend(delays.map(|own| own.span));
+        gaps.compact_sort_by_key(|gap| gap.from);
+        gaps.dedup_by(|later, earlier| {
+            let is_joined = later.from <= earlier.to;
+            if is_joined {
+                earlier.to = earlier.to.max(later.to);
+            }
+            is_joined
+        });
+        gaps
+    }
+
+    /// Returns whether every leader has stopped for good when the run ends.
+    pub(crate) fn ends_without_leader(&self) -> bool {
+        let leads = |attempt: &ClientAttempt| {
+            attempt.acquired_at.is_some() && attempt.hold_ended_at == NEVER
+        };
+        self.workload().is_leader() && !self.attempts().any(leads)
+    }
+
+    /// Returns whether some client acquires the lock for the job of `period`.
+    pub(crate) fn is_job_started(&self, period: Period) -> bool {
+        self.attempts()
+            .any(|attempt| attempt.period == Some(period) && attempt.acquired_at.is_some())
     }
 
     /// Returns the longest sequence of scheduled jobs that were missed in a row.

@@ -58,8 +58,9 @@ impl Run {
 
     /// Returns whether the write based on `read` causes a lost update.
     pub(crate) fn is_stale_read(&self, read: &StorageRead) -> bool {
+        let reader = self.attempt_at(read.client, read.received_at).process();
         let mut writes =
-            self.accepted_writes.iter().filter(|accepted| accepted.write.client == read.client);
+            self.accepted_writes.iter().filter(|accepted| accepted.write.sender() == reader);
         writes
             .find(|accepted| accepted.write.sent_at >= read.received_at)
             .is_some_and(|accepted| !accepted.overwritten.is_empty())

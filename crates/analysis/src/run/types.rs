@@ -5,7 +5,9 @@ use locksim_model::event::{
     AbortReason, Attempt, LockEndReason, MessageTopic, Period, RejectReason, Token, Version, Write,
 };
 use locksim_model::fault::{ClockDirection, Ppm};
-use locksim_model::{ClientId, Duration, Event, Interval, Route, ServerId, Time};
+use locksim_model::{
+    ClientId, Duration, Event, Generation, Interval, ProcessId, Route, ServerId, Time,
+};
 
 use super::NEVER;
 
@@ -17,6 +19,10 @@ pub struct ClientAttempt {
     pub id: ClientId,
     /// The number of the attempt.
     pub number: Attempt,
+    /// Which of the client's processes makes the attempt.
+    pub generation: Generation,
+    /// When the process started, if this is its first attempt and it replaces an earlier process.
+    pub restarted_at: Option<Time>,
     /// When the attempt started. Zero for a client's first attempt.
     pub started_at: Time,
     /// When the client first requested the lock.
@@ -112,6 +118,11 @@ pub struct DelayedMessage {
 pub struct Tenure {
     /// The lock holder.
     pub client: ClientId,
+    /// Which of the client's processes the lock was granted to.
+    pub generation: Generation,
+    /// The last process that has continued the tenure after a restart, because it has the same
+    /// identity.
+    pub inherited_by: Option<Generation>,
     /// The fencing token issued with the grant.
     pub token: Option<Token>,
     /// The index of the trace event that started the tenure.
@@ -131,6 +142,12 @@ pub struct Tenure {
 }
 
 impl Tenure {
+    /// Returns whether `process` has held the lock in this tenure, by a grant or by inheriting it.
+    pub fn belongs_to(&self, process: ProcessId) -> bool {
+        let last = self.inherited_by.unwrap_or(self.generation);
+        process.client == self.client && (self.generation..=last).contains(&process.generation)
+    }
+
     /// Returns how a fault ended the tenure, unless it was released or its whole lease passed.
     pub fn ending_fault(&self) -> Option<EndingFault> {
         self.end?.fault
@@ -269,16 +286,36 @@ pub struct Overlap {
 }
 
 impl ClientAttempt {
+    /// Returns the process that makes the attempt.
+    pub fn process(&self) -> ProcessId {
+        ProcessId { client: self.id, generation: self.generation }
+    }
+
     /// Returns whether the client performs `event` during this attempt.
     pub fn includes(&self, event: &Event) -> bool {
         (event.client(), event.attempt) == (Some(self.id), Some(self.number))
+    }
+
+    /// Returns when the client crashed or was shut down during this attempt.
+    pub fn exited_at(&self) -> Option<Time> {
+        self.shut_down_at.or(self.crashed_at)
+    }
+
+    /// Returns whether the client's work hangs until the run ends.
+    pub(crate) fn hangs_forever(&self) -> bool {
+        self.hangs.last().is_some_and(|hang| hang.to == NEVER)
     }
 
     /// Returns whether any fault affected this attempt.
     pub fn has_faults(&self) -> bool {
         let interval_faults = self.pauses.len() + self.hangs.len() + self.partitions.len();
         interval_faults + self.delayed_messages.len() + self.clock_changes.len() > 0
-            || self.crashed_at.or(self.shut_down_at).or(self.leaked_at).is_some()
+            || self
+                .crashed_at
+                .or(self.shut_down_at)
+                .or(self.restarted_at)
+                .or(self.leaked_at)
+                .is_some()
     }
 
     /// Returns whether the client is paused at `at`.
@@ -316,7 +353,8 @@ impl ClientAttempt {
             return;
         };
         let started = tenures.partition_point(|tenure| tenure.span.from <= acquired_at);
-        self.tenure = tenures[..started].iter().rposition(|tenure| tenure.client == self.id);
+        self.tenure =
+            tenures[..started].iter().rposition(|tenure| tenure.belongs_to(self.process()));
 
         let aborted_at = self.aborted.map(|(at, _)| at);
         let ends = [self.crashed_at, aborted_at, self.shut_down_at, self.released_at];

@@ -3,7 +3,7 @@
 use locksim_model::activity::Activity;
 use locksim_model::event::{AbortReason, LockEndReason, MessageTopic, Version};
 use locksim_model::{
-    ClientId, Duration, Event, EventKind, Route, ServerId, StorageCheckKind, Time,
+    ClientId, Duration, Event, EventKind, Generation, Route, ServerId, StorageCheckKind, Time,
 };
 
 use super::{ClockOffset, Stamp};
@@ -14,6 +14,8 @@ use crate::Run;
 pub struct ClientState {
     /// The client.
     pub id: ClientId,
+    /// Which of its processes runs, or has run last.
+    pub generation: Generation,
     /// What it does.
     pub activity: Activity,
     /// For how long it has had that activity.
@@ -110,6 +112,7 @@ impl ClientState {
             run.trace.causes.activities[id.index()].iter().rfind(|own| own.span.from <= at);
         let mut state = ClientState {
             id,
+            generation: Generation::FIRST,
             activity: current.map_or(Activity::Idle, |current| current.activity),
             activity_duration: current
                 .map_or(Duration::ZERO, |current| at.since(current.span.from)),
@@ -169,6 +172,17 @@ impl ClientState {
                     self.result = Some(UpdateResult::Aborted(reason));
                 }
             }
+            EventKind::Restarted => {
+                self.generation = run.trace.events[index].generation;
+                self.exit = None;
+                self.lock_end = None;
+                self.copy = None;
+                self.stamp = None;
+                self.result = None;
+                self.lock_message = None;
+                // A delayed write of the previous process is still on its way.
+                self.storage_message.take_if(|message| *message != DELAYED_WRITE);
+            }
             EventKind::Retrying => {
                 self.copy = None;
                 self.stamp = None;
@@ -223,23 +237,25 @@ impl ClientState {
 
     /// Applies what the lock service or storage does.
     fn apply_remote(&mut self, run: &Run, index: usize) {
-        match run.trace.events[index].kind {
+        let event = run.trace.events[index];
+        let is_own = |client| client == self.id && event.generation == self.generation;
+        match event.kind {
             EventKind::Granted { client, .. } | EventKind::StaleLockRestored { client }
-                if client == self.id =>
+                if is_own(client) =>
             {
                 self.lock_end = None
             }
-            EventKind::LockEnded { client, reason } if client == self.id => {
+            EventKind::LockEnded { client, reason } if is_own(client) => {
                 self.lock_end = Some(reason)
             }
             EventKind::WriteBlocked { client, .. } if client == self.id => {
                 self.storage_message = Some(DELAYED_WRITE)
             }
-            EventKind::WriteRejected { write, .. } if write.client == self.id => {
+            EventKind::WriteRejected { write, .. } if is_own(write.client) => {
                 self.result = Some(UpdateResult::Rejected);
                 self.storage_message = None;
             }
-            EventKind::WriteAccepted { write, .. } if write.client == self.id => {
+            EventKind::WriteAccepted { write, .. } if is_own(write.client) => {
                 let accepted = run.accepted_writes.iter().find(|accepted| accepted.event == index);
                 self.storage_message = None;
                 self.result = accepted.map(|accepted| UpdateResult::Accepted {
@@ -247,7 +263,13 @@ impl ClientState {
                     overwritten: accepted.overwritten.clone(),
                 });
             }
-            EventKind::WriteAccepted { .. } => {
+            EventKind::WriteRejected { write, .. } if write.client == self.id => {
+                self.storage_message = None
+            }
+            EventKind::WriteAccepted { write, .. } => {
+                if write.client == self.id {
+                    self.storage_message = None;
+                }
                 if let (Some(copy), None | Some(UpdateResult::Sent)) =
                     (&mut self.copy, &self.result)
                 {

@@ -68,7 +68,7 @@ impl Snapshot {
             Some(_) | None => past,
         };
         let service = ServiceState::of(run, past, at);
-        let client = |id| ClientState::of(id, run, past, at, service.lock.holder());
+        let client = |id| ClientState::of(id, run, past, at, service.live_holder());
         let clients = run.setup().client_ids().map(client).collect();
         Snapshot { service, clients, storage: StorageState::of(run, at) }
     }

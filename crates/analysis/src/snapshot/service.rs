@@ -2,7 +2,7 @@
 
 use locksim_model::event::{LockEndReason, Node, Token};
 use locksim_model::fault::ClockDirection;
-use locksim_model::{ClientId, Duration, Event, EventKind, ServerId, Time};
+use locksim_model::{ClientId, Duration, Event, EventKind, ProcessId, ServerId, Time};
 
 use super::ClockOffset;
 use crate::Run;
@@ -13,6 +13,8 @@ use crate::sort::CompactSort as _;
 pub struct ServiceState {
     /// The lock, according to the service.
     pub lock: LockState,
+    /// Whether the holder is a process that a restart has replaced.
+    pub is_holder_replaced: bool,
     /// Whether the whole service has an outage.
     pub has_outage: bool,
     /// How far the latest failover has come, if there has been one.
@@ -32,7 +34,7 @@ pub enum LockState {
     /// The service considers a client the holder.
     Held {
         /// The holder.
-        holder: ClientId,
+        holder: ProcessId,
         /// The fencing token that came with the lock.
         token: Option<Token>,
         /// What is left of the lease.
@@ -47,7 +49,7 @@ pub enum LockState {
 impl LockState {
     /// Returns the client that the service considers the holder, even if its lease has expired.
     pub fn holder(self) -> Option<ClientId> {
-        if let LockState::Held { holder, .. } = self { Some(holder) } else { None }
+        if let LockState::Held { holder, .. } = self { Some(holder.client) } else { None }
     }
 }
 
@@ -114,6 +116,9 @@ impl ServiceState {
         let is_suspended = profile.suspends_leases()
             && (state.has_outage || state.failover == Some(FailoverPhase::Electing));
         if let LockState::Held { holder, lease, .. } = &mut state.lock {
+            state.is_holder_replaced = past.iter().any(|event| {
+                event.client().is_some_and(|client| holder.precedes(event.process_of(client)))
+            });
             *lease = match deadline(run, *holder, &state.servers, at) {
                 None => LeaseState::Unlimited,
                 Some(_) if is_suspended => LeaseState::Suspended,
@@ -124,13 +129,27 @@ impl ServiceState {
         state
     }
 
+    /// Returns the client that holds the lock, unless a previous process of it has left that behind.
+    pub fn live_holder(&self) -> Option<ClientId> {
+        if self.is_holder_replaced { None } else { self.lock.holder() }
+    }
+
     fn apply(&mut self, event: &Event, now: Time) {
         let Node::Server(id) = event.actor else { return };
         let server = &mut self.servers[id.index()];
-        let held = |holder, token| LockState::Held { holder, token, lease: LeaseState::Unlimited };
+        let held = |client, token| LockState::Held {
+            holder: event.process_of(client),
+            token,
+            lease: LeaseState::Unlimited,
+        };
         match event.kind {
             EventKind::Granted { client, token } => self.lock = held(client, token),
             EventKind::StaleLockRestored { client } => self.lock = held(client, None),
+            EventKind::LockInherited { client }
+                if let LockState::Held { token, .. } = self.lock =>
+            {
+                self.lock = held(client, token)
+            }
             EventKind::LockEnded { client, reason } => {
                 self.lock = LockState::Free(EndedLock { client, reason })
             }
@@ -169,9 +188,9 @@ impl ServiceState {
 
 /// Returns when the holder's lease is due to expire. With several servers, that is when it loses its
 /// majority. Returns `None` if the lock has no lease.
-fn deadline(run: &Run, holder: ClientId, servers: &[ServerState], at: Time) -> Option<Time> {
+fn deadline(run: &Run, holder: ProcessId, servers: &[ServerState], at: Time) -> Option<Time> {
     let mut deadlines: Vec<Time> = (ServerId::first(ServerId::MAX).zip(servers))
-        .filter(|(_, server)| servers.len() == 1 || server.key == Some(holder))
+        .filter(|(_, server)| servers.len() == 1 || server.key == Some(holder.client))
         .filter_map(|(id, _)| run.trace.causes.deadline_at(holder, id, at))
         .collect();
     deadlines.compact_sort();

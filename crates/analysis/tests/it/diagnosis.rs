@@ -44,8 +44,13 @@ fn causes_are_minimal_and_removing_them_eliminates_violation() {
     let protected = run_query(
         "service=redis&scenario=failover&storage=fencing&fence-reads=on&token=incr&renew=off&work=30",
     );
+    // The library waits for the lock whether or not the number of tries is set.
+    let waiting = run_query(
+        "library=redisson&workload=cron&scenario=custom&storage=fencing&lease=5&renew=auto&hold=0.5\
+         &starts=0.079&tries=29&token=incr&clock=slew",
+    );
     let random = sample(any_setups()).take(sweep::input_count(3_000)).map(run);
-    for SimulatedRun { resolved, trace } in random.chain([protected]) {
+    for SimulatedRun { resolved, trace } in random.chain([protected, waiting]) {
         let (diagnosis, query) = (diagnose(&resolved, &trace), resolved.print());
         let persists = |property: Property, causes: &[_]| {
             is_violated(property, &Outcome::of(&rerun_without(&resolved, &trace, causes)))

@@ -7,7 +7,9 @@ use locksim_analysis::{Run, explain, explain_within};
 use locksim_model::engine::StepBudget;
 use locksim_model::event::{AbortReason, LockEndReason};
 use locksim_model::{EventKind, FaultKind, OutcomeClass};
-use locksim_test_support::{any_setups, query_string, resolve_query, sample, sweep};
+use locksim_test_support::{
+    any_setups, played_setups, query_string, resolve_query, restart_setups, sample, sweep,
+};
 
 #[test]
 fn step_budget_never_produces_partial_explanation() {
@@ -37,7 +39,13 @@ fn describes(run: &Run, step: &Step) -> bool {
         (run.trace.events[step.event], &step.kind, run.setup().profile().has_lease());
     let (kind, is_by) = (event.kind, |client| event.client() == Some(client));
     match *step {
+        StepKind::Restart(client, process) => {
+            is_by(client)
+                && (kind == E::Restarted || process.is_brief && is_start_of(process.exit, kind))
+        }
+        StepKind::JobMissed(job) => run.jobs.iter().any(|own| own.period == job && own.is_missed),
         StepKind::Fault(observed)
+        | StepKind::Complication(observed, _)
         | StepKind::Disruption(_, LockHazard::Fault { fault: observed, .. }) => {
             is_start_of(observed.fault.kind, kind)
         }
@@ -133,7 +141,7 @@ fn ends_by(end: LockEnd, reason: LockEndReason) -> bool {
     use LockEnd::*;
     use LockEndReason as R;
     match end {
-        Expired { .. } | ServerClock | RivalClock(_) => reason == R::Expired,
+        Expired { .. } | ExpiredAgain(_) | ServerClock | RivalClock(_) => reason == R::Expired,
         KeyLost(observed) if observed.fault.kind == FaultKind::ClockJump => reason == R::Expired,
         CopyExpired => [R::StateLost, R::Expired].contains(&reason),
         KeyLost(_) | NotReplicated | NotPersisted | ConnectionReset => reason == R::StateLost,
@@ -155,6 +163,7 @@ fn shows(protection: Protection, kind: EventKind) -> bool {
     let ends_fault = matches!(
         kind,
         E::Resumed
+            | E::Restarted
             | E::HangEnded
             | E::PartitionHealed { .. }
             | E::OutageEnded
@@ -177,9 +186,12 @@ fn shows(protection: Protection, kind: EventKind) -> bool {
         Protection::MinimumHold => matches!(kind, E::ReleaseDeferred { .. }),
         Protection::LongerLease { .. } => ends_fault,
         Protection::NoExpiryWithoutLeader => matches!(kind, E::OutageEnded | E::OutageBegan { .. }),
-        Protection::OtherClock | Protection::SmallClockError | Protection::ServiceClock => {
-            starts(FaultKind::ClockJump)
-        }
+        Protection::OtherClock
+        | Protection::OwnClock
+        | Protection::SlowContender
+        | Protection::IdleContender(_)
+        | Protection::SmallClockError
+        | Protection::ServiceClock => starts(FaultKind::ClockJump),
         Protection::Consensus => matches!(kind, E::LeaderElected | E::LeaderLost),
         Protection::Replicated => {
             matches!(kind, E::ReplicaPromoted { .. })
@@ -212,9 +224,18 @@ fn steps_are_in_the_order_of_time_and_point_to_their_events() {
         "service=kubernetes&workload=cron&scenario=revoke&lease=2.212&abort=on&work=1.573621&every=1.766141&hold=2.25",
     );
     let listed = [tie, reacquired].map(|run| *run.params());
-    for params in sample(any_setups()).take(sweep::input_count(5_000)).chain(listed) {
+    let played = sample(played_setups()).take(sweep::input_count(1_000));
+    let restarts = sample(restart_setups()).take(sweep::input_count(1_000));
+    for params in sample(any_setups())
+        .take(sweep::input_count(5_000))
+        .chain(played)
+        .chain(restarts)
+        .chain(listed)
+    {
         let run = Run::of(&params.resolve());
-        let (Explanation { chain, diagnosis, .. }, query) = (explain(&run), query_string(&params));
+        let (Explanation { episodes, diagnosis, .. }, query) =
+            (explain(&run), query_string(&params));
+        let chain = &episodes.worst;
         assert!(chain.steps.is_sorted_by_key(|step| step.event), "{query}");
         let position = |matches: fn(&StepKind) -> bool| {
             chain.steps.iter().position(|step| matches(&step.kind))
@@ -240,7 +261,7 @@ fn steps_are_in_the_order_of_time_and_point_to_their_events() {
                 || chain.is_fallback,
             "{query}"
         );
-        for step in &chain.steps {
+        for step in episodes.iter().flat_map(Chain::parts) {
             let event = run.trace.events[step.event];
             assert!(describes(&run, step), "{query}\n{step:?}\n{event:?}");
         }
@@ -254,7 +275,7 @@ fn lock_that_a_replica_restores_is_not_called_reacquired() {
     let query = "service=redis&scenario=custom&storage=value&renew=work&clients=4&latency=266&jitter=247&seed=3839672330&faults=lose:A-storage:1.25,crash:redis1:1.5:11.75,failover:service:acquired~1.356&token=incr&restart=delayed";
     let run = Run::of(&locksim_test_support::resolve_query(query));
     assert_eq!(run.tenures[0].client, run.tenures[1].client);
-    for step in explain(&run).chain.steps {
+    for step in explain(&run).episodes.worst.steps {
         assert!(describes(&run, &step), "{step:?}");
     }
 }
@@ -263,7 +284,7 @@ fn lock_that_a_replica_restores_is_not_called_reacquired() {
 fn lock_survives_at_the_promotion_even_if_the_old_primary_keeps_running() {
     let query = "service=shedlock&scenario=custom&renew=on&abort=on&work=8.943&clients=5&seed=2178332610&faults=split:C:unlock~0.75:8.25&extend=blind";
     let run = Run::of(&locksim_test_support::resolve_query(query));
-    let step = explain(&run).chain.steps.remove(1);
+    let step = explain(&run).episodes.worst.steps.remove(1);
     assert!(matches!(step.kind, StepKind::LockKept(_, Protection::Replicated)), "{step:?}");
     assert!(describes(&run, &step), "{step:?}");
 }
@@ -272,7 +293,7 @@ fn lock_survives_at_the_promotion_even_if_the_old_primary_keeps_running() {
 fn split_of_a_partitioned_client_starts_with_the_failover() {
     let query = "service=chubby&scenario=custom&faults=split:A:0:13.546,split:A:4.25";
     let run = Run::of(&locksim_test_support::resolve_query(query));
-    let step = explain(&run).chain.steps.pop().expect("the run has a chain");
+    let step = explain(&run).episodes.worst.steps.pop().expect("the run has a chain");
     assert_eq!(run.trace.events[step.event].kind, EventKind::LeaderLost);
     assert!(describes(&run, &step), "{step:?}");
 }

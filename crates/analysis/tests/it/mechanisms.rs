@@ -52,6 +52,8 @@ const WRITTEN: &[&str] = &[
     "service=redis&scenario=outage&outage-mode=forget&work=3&pause=1",
     "service=redis&scenario=custom&work=3&faults=jump:redis1:1:1",
     "service=shedlock&db-time=on&scenario=custom&work=3&faults=jump:A:1:20",
+    "service=shedlock&scenario=custom&work=3&faults=jump:B:4:9",
+    "service=shedlock&scenario=custom&work=3&starts=0,4&faults=jump:B:1:9",
     "service=redlock&scenario=custom&work=3&faults=crash:redis1:1:0.1",
     "service=redlock&scenario=failover&restart=delayed",
     "service=kubernetes&scenario=revoke&lease=15&work=5",
@@ -284,6 +286,9 @@ claims! {
     S::Fault(_) | S::Disruption(_, LockHazard::Fault { .. } | LockHazard::LongWork(_)) => [
         inherent("the next step names the mechanism"),
     ],
+    S::Complication(..) | S::Restart(..) | S::JobMissed(_) | S::LockEnd(_, ExpiredAgain(_)) => [
+        inherent("another step names the mechanism"),
+    ],
     S::Disruption(_, LockHazard::None(_)) => [inherent("it names no mechanism")],
     S::Disruption(_, LockHazard::RestoredLock) => [
         with(|params| params.lag = Duration::ZERO, is_kept),
@@ -445,6 +450,8 @@ claims! {
     ],
     kept!(P::Consensus) => [with(on_redis, is_lost).hits(100)],
     kept!(P::SmallClockError) => [with(longer_faults, is_lost)],
+    kept!(P::OwnClock) => [with(longer_faults, is_kept).hits(1)],
+    kept!(P::IdleContender(_) | P::SlowContender) => [with(longer_faults, is_kept).hits(1)],
     kept!(P::ServiceClock) => [with(longer_faults, is_kept)],
     kept!(P::Replicated) => [with(|params| params.lag = seconds(4), is_lost)],
     kept!(P::Majority) => [with(on_redis, is_lost)],
@@ -510,7 +517,7 @@ claims! {
     S::Rival(_, Rival::Takeover(Takeover { delay: Some(TakeoverDelay::SuspendedLease), .. })) => [
         with(on_redis, is_lost).only(|run| run.params().pause > seconds(5)),
     ],
-    S::Rival(_, Rival::Takeover(Takeover { delay: None, .. })) => [
+    S::Rival(_, Rival::Takeover(Takeover { delay: None | Some(TakeoverDelay::NoCandidate), .. })) => [
         inherent("any client can acquire a free lock"),
     ],
     S::Rival(_, Rival::LeadsAgain { .. }) => [
@@ -573,8 +580,11 @@ claims! {
     ],
     S::Ending(_, Ending::Reacquires(_) | Ending::HarmlessWrite(_,
         NearMissReason::ServerDown
+        | NearMissReason::NoContender
+        | NearMissReason::SameUpdate
         | NearMissReason::AlreadySkipped(_)
         | NearMissReason::BeforeRead(_)
+        | NearMissReason::ReplacesRepeat
         | NearMissReason::NoConflict
     )) => [
         inherent("it is luck, and no mechanism"),
@@ -601,7 +611,7 @@ claims! {
 #[ignore = "slow: run by `cargo xtask test --only slow`"]
 fn every_claimed_mechanism_decides_its_step() {
     let runs = runs();
-    let chains: Vec<_> = runs.iter().map(|run| explain(run).chain).collect();
+    let chains: Vec<_> = runs.iter().map(|run| explain(run).episodes.worst).collect();
     let mut failures = Vec::new();
     for Claim { pattern, counterfactuals } in claims() {
         for (index, counterfactual) in counterfactuals.iter().enumerate() {

@@ -7,14 +7,19 @@ use locksim_model::event::LockEndReason;
 use locksim_model::protocol::Protocol;
 use locksim_model::{ClientId, Duration, Time, Trace, WorkloadKind};
 use locksim_test_support::{
-    at_millis, millis, mixed_setups, query_string, resolve_query, sample, sweep,
+    at_millis, millis, mixed_setups, query_string, resolve_query, restart_setups, sample, sweep,
 };
 
 const TICK: Duration = Duration::from_micros(1);
 
 fn random_runs() -> impl Iterator<Item = Run> {
     let updates = sample(mixed_setups()).filter(|params| params.workload == WorkloadKind::Update);
-    updates.take(sweep::input_count(4_000)).map(|params| Run::of(&params.resolve()))
+    let restarts =
+        sample(restart_setups()).filter(|params| params.workload == WorkloadKind::Update);
+    updates
+        .take(sweep::input_count(4_000))
+        .chain(restarts.take(sweep::input_count(1_000)))
+        .map(|params| Run::of(&params.resolve()))
 }
 
 /// Returns times at, just before and between the events of a run.

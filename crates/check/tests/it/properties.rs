@@ -3,7 +3,7 @@
 use std::sync::LazyLock;
 
 use locksim_check::adviser::{
-    Assessment, Evaluation, FindingId, Measurement, Requirement, UncheckedReason, assess,
+    Assessment, Evaluation, Finding, FindingId, Measurement, Requirement, UncheckedReason, assess,
     effective_settings,
 };
 use locksim_check::query::{CheckQuery, RequirementKey, default_lock, is_configurable};
@@ -58,6 +58,11 @@ const REGRESSIONS: &[&str] = &[
     "service=kubernetes&workload=update&storage=idempotent&lease=15&interval=8&deadline=2&work=200&pause=0&skew=0&wait=8&protects=effect",
     "service=kubernetes&workload=update&storage=idempotent&lease=45&renew=on&shutdown=release&work=40&pause=30&outage=20&wait=60&acquire=3&protects=effect",
     "service=chubby&workload=cron&lease=60&renew=off&every=60&hold=90&work=4&pause=1&skew=2",
+    "library=patroni&work=4&pause=3.5&outage=1&wait=8",
+    "library=redis-py&workload=cron&lease=12&every=60&work=13&outage=7&protects=effect",
+    "service=zookeeper&workload=cron&lease=5&every=300&interval=8&work=13&outage=1",
+    "library=redisson&workload=cron&storage=idempotent&every=300&work=13&pause=12&outage=20&protects=work",
+    "service=consul&lease=2&interval=8&deadline=25&work=1&pause=12&outage=7",
 ];
 
 /// The advice for 20 random queries per library and per service, or for a sample of those queries,
@@ -138,7 +143,14 @@ fn violated_requirements(query: &CheckQuery) -> Vec<&'static str> {
         Params { storage: StorageCheckKind::Unchecked, pool: PoolMode::Session, ..protected };
     let is_exclusive =
         |it: &Outcome| it.lost_updates + it.stepdowns == 0 && it.work_overlap.is_zero();
-    let is_safe = |it: &Outcome| is_exclusive(it) && it.duplicates == 0;
+    // An instance that waits for the lock runs the job after the holder, which is harmless if that
+    // only wastes work or storage ignores it. A stated skew still requires a single run.
+    let is_repetition_harmless = query.requirements.protects == Some(Resource::Work)
+        || protected.storage == StorageCheckKind::IdempotencyKey;
+    let may_repeat = lock.resolve().setup().jobs_wait()
+        && is_repetition_harmless
+        && query.required_value(RequirementKey::Skew).is_none();
+    let is_safe = |it: &Outcome| is_exclusive(it) && (it.duplicates == 0 || may_repeat);
 
     let baseline = run(lock);
     let mut results = vec![("work and skew", is_safe(&baseline.outcome))];
@@ -237,13 +249,20 @@ fn pause_delays_a_timer_even_if_its_own_limit_is_unknown() {
 }
 
 #[test]
-fn fix_changes_only_durations_counts_and_the_connection_and_leaves_no_error() {
+fn fix_changes_only_durations_counts_and_the_connection_and_leaves_only_errors_of_design() {
     assert_all(
         ASSESSMENTS.iter().filter_map(|result| Some((result, result.proposed.as_ref()?))),
         |assessment, fixed| {
             let (before, after) = (assessment.current.query.lock, fixed.query.lock);
             let mut changed = KEYS.iter().filter(|key| before.get(key) != after.get(key));
-            !fixed.has_errors()
+            // Such an error misses no requirement, is not new, and goes away with some advice.
+            let is_of_design = |error: &Finding| {
+                error.requirement.is_none()
+                    && assessment.current.finding(error.id).is_some_and(Finding::is_error)
+                    && (assessment.advice.iter())
+                        .any(|advice| Evaluation::of(&advice.query).finding(error.id).is_none())
+            };
+            fixed.findings.iter().filter(|finding| finding.is_error()).all(is_of_design)
                 && changed.all(|key| {
                     (after.get(key).duration().is_some()
                         || after.get(key).number().is_some()
@@ -490,10 +509,16 @@ fn settings_grid(query: &CheckQuery) -> Vec<Params> {
     grid.into_iter().filter(is_representable).collect()
 }
 
-/// Returns whether `lock` meets the requirements of `query`, according to the model's own limits.
+/// Returns whether `lock` meets the requirements of `query`, according to the model's own limits and
+/// to the health check of its node.
 fn meets_requirements(lock: Params, query: &CheckQuery) -> bool {
     let (run, required) = (lock.resolve(), |key| query.required_value(key));
     let setup = run.setup();
+    // A pause may stop the whole host, whose node then fails its health check, whatever the lease.
+    let pause = required(RequirementKey::Pause);
+    if setup.profile().node_timeout().is_some_and(|timeout| pause >= Some(timeout)) {
+        return false;
+    }
     let is_in_time = |limit: LimitValue| {
         required(RequirementKey::FailoverTime)
             .map_or(limit != LimitValue::Unbounded, |max| limit.is_within(max))
@@ -511,7 +536,6 @@ fn meets_requirements(lock: Params, query: &CheckQuery) -> bool {
     if release.is_some_and(|deadline| deadline * 2 + setup.renewal_interval() >= lock.lease) {
         return false;
     }
-    let pause = required(RequirementKey::Pause);
     let late = required(RequirementKey::Skew).map(|skew| skew + pause.unwrap_or_default());
     let limits = Limits::of(setup);
     required(RequirementKey::AcquireTime)
@@ -640,30 +664,27 @@ fn error_quotes_limit_from_table() {
     let errors = ASSESSMENTS
         .iter()
         .flat_map(|it| it.current.findings.iter().enumerate().map(move |finding| (it, finding)));
-    let quoting = [
-        Requirement::Outage,
-        Requirement::FailoverTime,
-        Requirement::Partition,
-        Requirement::Attempts,
-    ];
     assert_all(errors, |assessment, (index, finding)| {
-        let requirement =
-            finding.requirement.filter(|it| finding.is_error() && quoting.contains(it));
-        let Some(measurement) = requirement.and_then(|it| assessment.current.measurement(it))
-        else {
+        let Some(requirement) = finding.requirement.filter(|_| finding.is_error()) else {
             return true;
         };
-        let (report, witness) =
-            (Report::of(assessment), measurement.witness().map(|it| it.print_minimal()));
+        let name = match requirement {
+            Requirement::Outage => "Outage tolerance",
+            Requirement::FailoverTime => "Failover time",
+            Requirement::Partition => "Split brain in partition",
+            Requirement::Attempts => "Acquire timeout",
+            _ => return true,
+        };
+        let Some(measurement) = assessment.current.measurement(requirement) else { return true };
+
+        let report = Report::of(assessment);
         let text = &report.findings[index];
-        let mut cells = report
-            .rows
-            .iter()
-            .map(|it| &it.cells[0])
-            .filter(|it| witness.is_some() && it.run == witness);
-        measurement.limit.duration.finite().is_none_or(|limit| limit < millis(100))
-            || cells
-                .any(|it| text.summary.contains(&it.text) || text.explanation.contains(&it.text))
+        let row = report.rows.iter().find(|row| row.name == name).expect(name);
+        let cell = &row.cells[0];
+        let is_quoted = text.summary.contains(&cell.text) || text.explanation.contains(&cell.text);
+        cell.run == measurement.witness().map(|run| run.print_minimal())
+            && (is_quoted
+                || measurement.limit.duration.finite().is_none_or(|limit| limit < millis(100)))
     });
 }
 

@@ -18,7 +18,9 @@ fn own_findings(requirement: Requirement) -> &'static [FindingId] {
     use FindingId::*;
     match requirement {
         Requirement::LibraryRules => &[InvalidSettings],
-        Requirement::Work => &[LeaseShorterThanWork, RenewalTooSlow, SharedConnection],
+        Requirement::Work => {
+            &[LeaseShorterThanWork, RenewalTooSlow, SharedConnection, WaitConsumesLease]
+        }
         Requirement::Attempts => &[AcquireTimeoutTooShort],
         Requirement::Period => &[HoldLongerThanPeriod],
         Requirement::Skew => &[SkewNotTolerated],

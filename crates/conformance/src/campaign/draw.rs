@@ -236,7 +236,8 @@ fn draw_fault(run: &Resolved, random: &mut Rng) -> Option<Fault> {
     let lease = setup.granted_lease();
     let shortest = if target.client().is_none() { MIN_SERVER_DOWNTIME } else { TENTH * 2 };
     let amount = draw_duration(random, shortest..=(lease * 2).min(lease + SECOND * 10));
-    let extents = kind.rules().extents;
+    // The harness does not restart clients.
+    let extents = if kind.ends_process() { &[Extent::Forever] } else { kind.rules().extents };
     let template = if random.u8(..5) == 0 { extents.last()? } else { extents.first()? };
     let extent = match *template {
         // The harness sets clocks in whole seconds.

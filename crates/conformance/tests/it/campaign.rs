@@ -10,7 +10,7 @@ use locksim_conformance::history::Action::*;
 use locksim_conformance::history::History;
 use locksim_conformance::judge::Findings;
 use locksim_conformance::trigger::{Breakpoint, Trigger};
-use locksim_model::protocol::{ClientRules, KeyClientRules};
+use locksim_model::protocol::{ClientRules, KeyClientRules, StaleGrant};
 use locksim_model::{Duration, FaultKind, Setup};
 use locksim_params::Query;
 use locksim_params::library::{LibraryId, LibrarySpec};
@@ -116,7 +116,7 @@ fn unsafe_miss_is_one_of_safety_only_if_the_model_rules_out_its_violation() {
 #[test]
 fn model_with_a_check_that_the_library_lacks_has_an_unsafe_miss() {
     let right = redis_py("pause:A:0.001:6");
-    let rules = KeyClientRules { checks_validity: true, ..*right.client_rules.keys() };
+    let rules = KeyClientRules { stale_grant: StaleGrant::Rejected, ..*right.client_rules.keys() };
     let wrong = Setup { client_rules: ClientRules::Keys(rules), ..right };
     let real = Findings::of(&History::simulate(&right, Duration::ZERO, Some(seconds(20))));
     let verdicts = [right, wrong].map(|it| AllowedOutcomes::of(&it, 20_000).verdict(&real));

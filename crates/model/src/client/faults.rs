@@ -27,17 +27,24 @@ pub struct FaultState {
     pub leaks_lock: bool,
     /// Whether the client has handled a shutdown request.
     pub is_shutting_down: bool,
+    /// Whether a new process is due to replace this one.
+    pub awaits_restart: bool,
 }
 
 impl Client {
-    /// Starts a fault in the client's process, such as a pause or a crash. Only a pause uses
-    /// `duration`.
-    pub fn begin_fault(&mut self, kind: FaultKind, duration: Duration, context: &mut Context) {
+    /// Starts a fault in the client's process, such as a pause or a crash. `duration` is `None` if
+    /// the fault is permanent.
+    pub fn begin_fault(
+        &mut self,
+        kind: FaultKind,
+        duration: Option<Duration>,
+        context: &mut Context,
+    ) {
         match kind {
-            FaultKind::Pause => self.pause(duration, context),
-            FaultKind::Crash => self.crash(context),
+            FaultKind::Pause => self.pause(duration.unwrap_or_default(), context),
+            FaultKind::Crash => self.crash(duration, context),
             FaultKind::Hang => self.hang(context),
-            FaultKind::Shutdown => self.request_shutdown(context),
+            FaultKind::Shutdown => self.request_shutdown(duration, context),
             FaultKind::ReleaseFailure => self.fault_state.leaks_lock = true,
             // These faults involve the network or the service, so `world/faults.rs` handles them.
             FaultKind::Delay
@@ -103,18 +110,23 @@ impl Client {
                 if self.protocol.next_renewal().is_some_and(|at| at <= context.now) =>
             {
                 context.fail_request(
-                    self.id,
+                    context.process(self.id),
                     Request::Renew(LockValue::default()),
                     MessageFate::Unsent,
                     pause,
                 )
             }
             Input::Message { from, message } => context.fail(
-                &Envelope { from, to: Node::Client(self.id), message },
+                &Envelope {
+                    from,
+                    to: Node::Client(self.id),
+                    generation: context.process(self.id).generation,
+                    message,
+                },
                 MessageFate::Delayed,
                 pause,
             ),
-            Input::Timer(_) | Input::HangEnded | Input::Shutdown => {}
+            Input::Timer(_) | Input::HangEnded | Input::Shutdown(_) => {}
         }
         self.fault_state.deferred.push(input);
     }
@@ -142,9 +154,11 @@ impl Client {
     }
 
     /// Crashes the client. Messages that are already in flight are still delivered.
-    fn crash(&mut self, context: &mut Context) {
+    fn crash(&mut self, downtime: Option<Duration>, context: &mut Context) {
         if !self.has_exited() {
             context.emit(Node::Client(self.id), EventKind::Crashed);
+            self.cancel_restart(context);
+            self.schedule_restart(FaultKind::Crash, downtime, context);
             self.exit(context);
         }
     }
@@ -173,7 +187,7 @@ impl Client {
                 Input::Message { from: Node::Server(server), message } => {
                     self.protocol.on_message(server, message, &self.clock, context)
                 }
-                Input::Message { .. } | Input::HangEnded | Input::Shutdown => None,
+                Input::Message { .. } | Input::HangEnded | Input::Shutdown(_) => None,
             };
         }
     }
@@ -188,7 +202,7 @@ impl Client {
         lease_clock: LeaseClock,
         context: &mut Context,
     ) -> Option<ClientClock> {
-        if self.has_exited() {
+        if self.has_exited() && !self.fault_state.awaits_restart {
             return None;
         }
         context.emit(Node::Client(self.id), EventKind::ClientClockChanged { direction, by, rate });
@@ -247,27 +261,32 @@ impl Client {
     }
 
     /// Requests a shutdown. As with a signal, a paused client handles it when it resumes.
-    fn request_shutdown(&mut self, context: &mut Context) {
-        self.dispatch(Input::Shutdown, context);
+    fn request_shutdown(&mut self, downtime: Option<Duration>, context: &mut Context) {
+        self.dispatch(Input::Shutdown(downtime), context);
     }
 
     /// Shuts down, but not between the application's last check for cancellation and its write.
-    pub(super) fn on_shutdown_signal(&mut self, context: &mut Context) {
+    pub(super) fn on_shutdown_signal(&mut self, downtime: Option<Duration>, context: &mut Context) {
         let options = self.protocol.options();
         if self.pending_write().is_some() && !options.client_rules.keys().is_interrupted_by_shutdown
         {
-            context.set_timer(self.id, context.now + options.max_latency, Timer::Shutdown);
+            context.set_timer(
+                self.id,
+                context.now + options.max_latency,
+                Timer::Shutdown(downtime),
+            );
         } else {
-            self.shut_down(context);
+            self.shut_down(downtime, context);
         }
     }
 
-    pub(super) fn shut_down(&mut self, context: &mut Context) {
+    pub(super) fn shut_down(&mut self, downtime: Option<Duration>, context: &mut Context) {
         if std::mem::replace(&mut self.fault_state.is_shutting_down, true) {
             return;
         }
         let releases = self.protocol.releases_at_shutdown();
         context.emit(Node::Client(self.id), EventKind::ShutDown { releases });
+        self.schedule_restart(FaultKind::Shutdown, downtime, context);
         match self.phase {
             _ if !releases => self.exit(context),
             Phase::Leaking => self.exit(context),

@@ -2,6 +2,7 @@
 
 mod faults;
 mod lease;
+mod restart;
 mod schedule;
 mod work;
 
@@ -17,7 +18,7 @@ use super::fact::Effect;
 use super::fault::Anchor;
 use super::message::Message;
 use super::node::{ClientId, LockValue, Node, Period, Token, Version};
-use super::protocol::LockClient;
+use super::protocol::{ConnectionLock, LockClient};
 use super::setup::{ClientSetup, RenewalPolicy, Setup};
 use super::storage::StorageCheck;
 use super::time::{Duration, Time};
@@ -27,10 +28,14 @@ use crate::counter::counters;
 /// An input that a client must handle.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 enum Input {
-    Message { from: Node, message: Message },
+    Message {
+        from: Node,
+        message: Message,
+    },
     Timer(Timer),
     HangEnded,
-    Shutdown,
+    /// A signal to shut down, with the time after which the client restarts, if it does.
+    Shutdown(Option<Duration>),
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -119,6 +124,8 @@ pub struct Client {
     /// The version of the value that the client last read.
     read_version: Version,
     fault_state: FaultState,
+    /// The connections of earlier processes that the server may still consider open.
+    closing_connections: Vec<ConnectionLock>,
 
     /// How many times the client has decided to write.
     write_count: u64,
@@ -146,6 +153,7 @@ impl Client {
             clock: ClientClock::default(),
             read_version: Version::default(),
             fault_state: FaultState::default(),
+            closing_connections: Vec::new(),
             write_count: 0,
         }
     }
@@ -177,6 +185,9 @@ impl Client {
             | Phase::AwaitingMinHold => ClientStatus::Working,
             Phase::Hung { .. } | Phase::Leaking => ClientStatus::Hung,
             Phase::Releasing => ClientStatus::Releasing,
+            Phase::Done | Phase::Dead if self.fault_state.awaits_restart => {
+                ClientStatus::Restarting
+            }
             Phase::Done | Phase::Dead => ClientStatus::Exited,
         }
     }
@@ -281,6 +292,13 @@ impl Client {
         if timer == Timer::LocalLeaseExpiry && !self.record_local_lease_expiry(context) {
             return;
         }
+        // The kernel is not affected by a pause of the new process.
+        if timer == Timer::RetryClose {
+            self.retry_closing(context);
+            if !self.has_exited() {
+                return;
+            }
+        }
         self.dispatch(Input::Timer(timer), context);
     }
 
@@ -297,8 +315,8 @@ impl Client {
     fn handle(&mut self, input: Input, context: &mut Context) {
         match input {
             Input::HangEnded => self.recover_from_hang(context),
-            Input::Shutdown => self.on_shutdown_signal(context),
-            Input::Timer(Timer::Shutdown) => self.shut_down(context),
+            Input::Shutdown(downtime) => self.on_shutdown_signal(downtime, context),
+            Input::Timer(Timer::Shutdown(downtime)) => self.shut_down(downtime, context),
             Input::Timer(Timer::JobDue(period)) => self.on_job_due(period, context),
             // Ignore timers and replies left over from the previous scheduled run.
             Input::Timer(_) | Input::Message { .. } if self.phase == Phase::Idle => {}

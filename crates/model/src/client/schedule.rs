@@ -3,7 +3,7 @@
 use super::{Client, Phase};
 use crate::context::Context;
 use crate::event::{EventKind, SkipReason};
-use crate::event_queue::Timer;
+use crate::event_queue::{ScheduledEvent, Timer};
 use crate::node::{Node, Period};
 use crate::time::Time;
 use crate::workload::{ClientStatus, JobTrigger, TaskState};
@@ -92,6 +92,21 @@ impl Client {
         }
         if let Some(period) = self.scheduler.overdue.take() {
             context.set_timer(self.id, context.now, Timer::JobDue(period));
+        }
+    }
+
+    /// Makes a new process wait until its job is next due. It knows of no overdue run, and a fixed
+    /// delay counts from now unless the next run was already planned.
+    pub(super) fn restart_scheduler(&mut self, context: &mut Context) {
+        let id = self.id;
+        let is_own_timer = |event: &ScheduledEvent| match *event {
+            ScheduledEvent::ClientTimer(client, Timer::JobDue(_)) => client == id,
+            _ => false,
+        };
+        let next_due = self.scheduler.next_due;
+        self.scheduler = Scheduler { next_due, ..Scheduler::default() };
+        if next_due.is_none() && context.event_queue.first_time_of(is_own_timer).is_none() {
+            self.await_next_job(context);
         }
     }
 

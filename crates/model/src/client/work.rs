@@ -22,9 +22,10 @@ impl Client {
         self.phase == Phase::Reading
     }
 
-    /// Returns whether the client is a leader that has written and renewed since the last fault.
+    /// Returns whether the client is a leader that has written and renewed since the last fault, and
+    /// has not been told that its lock is lost.
     pub fn is_stable_leader(&self, last_fault: Time) -> bool {
-        self.held_lock.is_some_and(|lock| {
+        self.held_lock.filter(|lock| !lock.lost).is_some_and(|lock| {
             if let Some(is_verified) = self.protocol.was_verified_since(last_fault) {
                 return self.task.is_stable_leader(is_verified, false);
             }
@@ -103,7 +104,7 @@ impl Client {
         let token = self.held_lock.and_then(|lock| lock.token);
         let value = self.held_lock.and_then(|lock| lock.value);
         let attempt = context.attempts[self.id.index()];
-        context.send(Node::Client(self.id), Node::Storage, Message::Read { token, value, attempt });
+        context.send(self.id, Node::Storage, Message::Read { token, value, attempt });
     }
 
     fn decide_to_write(&mut self, context: &mut Context) {
@@ -134,6 +135,8 @@ impl Client {
         let value = self.held_lock.and_then(|lock| lock.value);
         let write = Write {
             client: self.id,
+            generation: context.process(self.id).generation,
+            workload: self.workload.kind(),
             token,
             value,
             base_version: self.read_version,
@@ -144,7 +147,7 @@ impl Client {
             Node::Client(self.id),
             EventKind::WriteSent { token, base_version: self.read_version },
         );
-        context.send(Node::Client(self.id), Node::Storage, Message::Write(write));
+        context.send(self.id, Node::Storage, Message::Write(write));
         if self.workload.releases_early() {
             self.reach(Anchor::Release, Action::Release, context);
         }
@@ -168,6 +171,9 @@ impl Client {
         }
         if let Some(accepted) = accepted {
             context.emit(Node::Client(self.id), EventKind::WriteReplyReceived { accepted });
+        }
+        if accepted == Some(true) {
+            self.task.on_write_confirmed();
         }
         if self.phase == Phase::Draining {
             return self.release(context);

@@ -2,14 +2,22 @@
 
 use serde::Serialize;
 
-use crate::node::{ClientId, LockValue, Period, Token, Version};
+use crate::node::{ClientId, Generation, LockValue, Period, ProcessId, Token, Version};
 use crate::time::Time;
+use crate::workload::WorkloadKind;
 
 /// A write as received by storage.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize)]
 pub struct Write {
     /// The client that sent the write.
     pub client: ClientId,
+    /// Which of the client's processes sent the write.
+    #[serde(skip)]
+    pub generation: Generation,
+    /// The workload that the write belongs to. All writes of a client in a single update make the
+    /// same change.
+    #[serde(skip)]
+    pub workload: WorkloadKind,
     /// The fencing token attached to the write.
     pub token: Option<Token>,
     /// The random value that identifies the client as the holder.
@@ -22,6 +30,13 @@ pub struct Write {
     /// email does not overwrite anything.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub period: Option<Period>,
+}
+
+impl Write {
+    /// Returns the process that sent the write.
+    pub fn sender(&self) -> ProcessId {
+        ProcessId { client: self.client, generation: self.generation }
+    }
 }
 
 /// The reason that a client no longer holds the lock.

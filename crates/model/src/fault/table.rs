@@ -13,7 +13,7 @@ enumerable! {
     pub enum FaultKind {
         /// A client's process is paused, for example by garbage collection or a suspended VM.
         Pause,
-        /// A client crashes and does not restart.
+        /// A client crashes. If the fault has a duration, a new process starts after it.
         Crash,
         /// The next message on a route is delayed.
         Delay,
@@ -39,7 +39,8 @@ enumerable! {
         /// A client's work hangs while its library keeps renewing. A client that is not working yet
         /// hangs as soon as it starts.
         Hang,
-        /// A client shuts down gracefully and does not restart.
+        /// A client shuts down gracefully. If the fault has a duration, a new process starts that long
+        /// after the old one has handled the signal, and the old one is killed if it still runs.
         Shutdown,
         /// A client's session is revoked or its lock key is deleted, and the client is not
         /// notified.
@@ -197,6 +198,11 @@ const fn permanent_rules() -> FaultRules {
     }
 }
 
+/// Returns the base rules for a fault that ends a client's process. A search never restarts it.
+const fn exit_rules() -> FaultRules {
+    FaultRules { extents: &[Extent::Forever, TIMED_EXTENT], ..permanent_rules() }
+}
+
 /// Returns the base rules for a client fault that can be temporary or permanent.
 const fn temporary_or_permanent_rules() -> FaultRules {
     let search_extents = &[SearchExtent::AnyDuration, SEARCH_FOREVER];
@@ -220,6 +226,11 @@ impl FaultKind {
         matches!(self, FaultKind::ClockJump | FaultKind::ClockRollback)
     }
 
+    /// Returns whether this kind of fault ends a client's process.
+    pub fn ends_process(self) -> bool {
+        matches!(self, FaultKind::Crash | FaultKind::Shutdown)
+    }
+
     /// Returns the rules for this kind of fault.
     pub const fn rules(self) -> FaultRules {
         use SearchTier::{Common, Liveness};
@@ -230,11 +241,9 @@ impl FaultKind {
                 mechanism: FaultMechanism::Pause,
                 ..temporary_rules()
             },
-            FaultKind::Crash => FaultRules {
-                search_tier: Common,
-                mechanism: FaultMechanism::Crash,
-                ..permanent_rules()
-            },
+            FaultKind::Crash => {
+                FaultRules { search_tier: Common, mechanism: FaultMechanism::Crash, ..exit_rules() }
+            }
             FaultKind::Delay => FaultRules {
                 targets: &[Message],
                 search_tier: Common,
@@ -289,7 +298,7 @@ impl FaultKind {
             FaultKind::Hang => {
                 FaultRules { search_tier: Liveness, ..temporary_or_permanent_rules() }
             }
-            FaultKind::Shutdown => FaultRules { search_tier: Liveness, ..permanent_rules() },
+            FaultKind::Shutdown => FaultRules { search_tier: Liveness, ..exit_rules() },
             FaultKind::Revoke => permanent_rules(),
             FaultKind::RefusingOutage => {
                 FaultRules { targets: &[Service], search_tier: Liveness, ..temporary_rules() }
@@ -409,6 +418,7 @@ impl Fault {
     pub fn has_variable_duration(&self) -> bool {
         self.extent.duration().is_some()
             && self.kind.rules().search_extents != [SearchExtent::Downtimes]
+            && !self.restarts_client()
     }
 }
 

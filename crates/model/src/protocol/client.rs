@@ -11,7 +11,7 @@ use crate::context::Context;
 use crate::counter::counters;
 use crate::event_queue::Timer;
 use crate::message::Message;
-use crate::node::{ClientId, Period, ServerId};
+use crate::node::{ClientId, Period, ProcessId, ServerId};
 use crate::time::{Duration, Time};
 
 /// The client side of a lock protocol.
@@ -37,7 +37,9 @@ impl LockClient {
             Protocol::Sessions(rules) => LockClient::Sessions(SessionLock::new(id, rules, options)),
             Protocol::Keys(rules) => LockClient::Keys(KeyLock::new(id, rules, servers, options)),
             Protocol::Record(rules) => LockClient::Record(RecordLock::new(id, rules, options)),
-            Protocol::Connection(_) => LockClient::Connection(ConnectionLock::new(id, options)),
+            Protocol::Connection(_) => {
+                LockClient::Connection(ConnectionLock::new(ProcessId::first(id), options))
+            }
         }
     }
 
@@ -64,7 +66,23 @@ impl LockClient {
             // read in its previous attempt.
             LockClient::Record(lock) if !lock.options.is_blocking => {}
             LockClient::Record(lock) => *lock = RecordLock::new(lock.id, lock.rules, lock.options),
-            LockClient::Connection(lock) => *lock = ConnectionLock::new(lock.id, lock.options),
+            LockClient::Connection(lock) => *lock = ConnectionLock::new(lock.process, lock.options),
+        }
+    }
+
+    /// Returns the state of `process`, which replaces the process that this state belongs to.
+    pub fn successor(&self, process: ProcessId) -> LockClient {
+        match self {
+            LockClient::Sessions(lock) => {
+                LockClient::Sessions(SessionLock::new(lock.id, lock.rules, lock.options))
+            }
+            LockClient::Keys(lock) => {
+                LockClient::Keys(KeyLock::new(lock.id, lock.rules, lock.servers, lock.options))
+            }
+            LockClient::Record(lock) => LockClient::Record(lock.successor()),
+            LockClient::Connection(lock) => {
+                LockClient::Connection(ConnectionLock::new(process, lock.options))
+            }
         }
     }
 

@@ -12,6 +12,8 @@ pub enum ClientRules {
     Sessions(SessionClientRules),
     /// A client of a key-based service.
     Keys(KeyClientRules),
+    /// A client of a record-based service.
+    Record(RecordClientRules),
 }
 
 /// When a client stops trying to release its lock.
@@ -23,6 +25,17 @@ pub enum ReleaseTimeout {
     After(Duration),
     /// After as long as it tries to renew, if it has a renewal deadline.
     RenewalDeadline,
+}
+
+/// What a client does with a grant that arrives after its lease has expired.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub enum StaleGrant {
+    /// It rejects the grant, as the Redlock algorithm requires.
+    Rejected,
+    /// It works without the lock.
+    Accepted,
+    /// The library accepts the grant, but an application that times its renewed lease rejects it.
+    LeftToApplication,
 }
 
 /// The behavior of a client library that holds its lock through a session.
@@ -64,6 +77,9 @@ pub struct SessionClientRules {
     /// Whether the library answers a denied renewal by acquiring the lock again, and reports the loss only
     /// if the lock is taken.
     pub reacquires_free_lock: bool,
+    /// Whether the lock names the client instead of its process, so that a new process takes over the
+    /// lock that its predecessor has left behind.
+    pub keeps_identity: bool,
 }
 
 impl SessionClientRules {
@@ -82,6 +98,7 @@ impl SessionClientRules {
         election_stall: Duration::ZERO,
         release_timeout: ReleaseTimeout::Never,
         reacquires_free_lock: false,
+        keeps_identity: false,
     };
 
     /// Returns whether a waiter polls for the lock, instead of taking it as soon as it is notified.
@@ -115,9 +132,8 @@ pub struct KeyClientRules {
     pub cleanup: CleanupPolicy,
     /// Whether a request for the lock succeeds if the key already belongs to the same client.
     pub is_reentrant: bool,
-    /// Whether the client rejects a grant that arrives after its lease has expired, as the Redlock
-    /// algorithm requires. Otherwise, it works without the lock.
-    pub checks_validity: bool,
+    /// What the client does with a grant that arrives after its lease has expired.
+    pub stale_grant: StaleGrant,
     /// Whether a reply is ignored once the request timeout has passed, for example after a pause.
     pub ignores_late_replies: bool,
     /// Whether a waiter sleeps until it is notified of a release or the lease that it last saw has
@@ -145,7 +161,7 @@ impl KeyClientRules {
         polling_drift: Duration::ZERO,
         cleanup: CleanupPolicy::Background,
         is_reentrant: false,
-        checks_validity: true,
+        stale_grant: StaleGrant::Rejected,
         ignores_late_replies: false,
         subscribes_to_release: false,
         blocks_by_default: false,
@@ -153,6 +169,14 @@ impl KeyClientRules {
         awaits_all_servers: true,
         is_interrupted_by_shutdown: false,
     };
+}
+
+/// The behavior of a client library that holds its lock through a compare-and-set record.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub struct RecordClientRules {
+    /// Whether a new process has the identity of its predecessor, and so renews a record that names
+    /// it without waiting for the lease.
+    pub keeps_identity: bool,
 }
 
 /// What a client does about a key that a failed request may have left behind.
@@ -173,7 +197,9 @@ impl ClientRules {
     pub fn sessions(&self) -> &SessionClientRules {
         match self {
             ClientRules::Sessions(rules) => rules,
-            ClientRules::Standard | ClientRules::Keys(_) => &SessionClientRules::STANDARD,
+            ClientRules::Standard | ClientRules::Keys(_) | ClientRules::Record(_) => {
+                &SessionClientRules::STANDARD
+            }
         }
     }
 
@@ -182,14 +208,25 @@ impl ClientRules {
     pub fn keys(&self) -> &KeyClientRules {
         match self {
             ClientRules::Keys(rules) => rules,
-            ClientRules::Standard | ClientRules::Sessions(_) => &KeyClientRules::STANDARD,
+            ClientRules::Standard | ClientRules::Sessions(_) | ClientRules::Record(_) => {
+                &KeyClientRules::STANDARD
+            }
+        }
+    }
+
+    /// Returns whether a restarted client takes over the lock of its previous process.
+    pub fn keeps_identity(&self) -> bool {
+        match self {
+            ClientRules::Standard | ClientRules::Keys(_) => false,
+            ClientRules::Sessions(rules) => rules.keeps_identity,
+            ClientRules::Record(rules) => rules.keeps_identity,
         }
     }
 
     /// Returns the longest time by which the library sends a renewal late.
     pub fn renewal_delay(&self) -> Duration {
         match self {
-            ClientRules::Standard => Duration::ZERO,
+            ClientRules::Standard | ClientRules::Record(_) => Duration::ZERO,
             ClientRules::Sessions(rules) => rules.renewal_delay,
             ClientRules::Keys(rules) => rules.renewal_delay,
         }
@@ -207,7 +244,7 @@ impl ClientRules {
     /// By default, the rules describe the worst case.
     pub(crate) fn best_case(mut self) -> ClientRules {
         match &mut self {
-            ClientRules::Standard => {}
+            ClientRules::Standard | ClientRules::Record(_) => {}
             ClientRules::Sessions(rules) => {
                 rules.deadline_margin = Duration::ZERO;
                 rules.late_reply_margin = None;

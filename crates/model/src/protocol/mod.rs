@@ -25,8 +25,10 @@ pub use client_connection::{
     ClientConnection, RenewalRetry, RequestErrorPolicy, RequestTimeout, Resends, Transport,
 };
 pub use client_rules::{
-    CleanupPolicy, ClientRules, KeyClientRules, ReleaseTimeout, SessionClientRules,
+    CleanupPolicy, ClientRules, KeyClientRules, RecordClientRules, ReleaseTimeout,
+    SessionClientRules, StaleGrant,
 };
+pub(crate) use connection::client::ConnectionLock;
 pub(crate) use options::{LockEvent, LockOptions, resend_interval, round_trip_timeout};
 pub(crate) use rules::QUICK_ELECTION;
 pub use rules::{

@@ -27,6 +27,8 @@ pub struct LockOptions {
     pub releases_on_cancel: bool,
     /// Whether the client renews the lease while it holds the lock.
     pub renews: bool,
+    /// Whether the client rejects a grant that arrives after its lease has expired.
+    pub checks_validity: bool,
     /// The time between renewals.
     pub renewal_interval: Duration,
     /// How long the client retries a renewal before it treats the lock as lost, if there is a

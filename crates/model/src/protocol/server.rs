@@ -12,7 +12,7 @@ use crate::counter::counters;
 use crate::event::{LockEndReason, Write};
 use crate::fault::OutageMode;
 use crate::message::{Message, Reply, Request};
-use crate::node::{ClientId, Node, ServerId};
+use crate::node::{ClientId, Node, ProcessId, ServerId};
 use crate::time::{Duration, Time};
 
 /// The state of all lock servers in a run.
@@ -55,41 +55,43 @@ impl LockService {
         }
     }
 
-    /// Returns whether `client` is queued for a connection-based lock.
-    pub fn is_queued(&self, client: ClientId) -> bool {
-        matches!(self, LockService::Connections(server) if server.is_queued(client))
+    /// Returns whether `process` is queued for a connection-based lock.
+    pub fn is_queued(&self, process: ProcessId) -> bool {
+        matches!(self, LockService::Connections(server) if server.is_queued(process))
     }
 
     /// Handles a client's request to one of the servers.
     pub fn handle_request(
         &mut self,
         server: ServerId,
-        client: ClientId,
+        process: ProcessId,
         request: Request,
         sent_at: Time,
         context: &mut Context,
     ) {
         match self {
             LockService::Sessions(sessions) => {
-                sessions.handle_request(client, request, sent_at, context)
+                sessions.handle_request(process, request, sent_at, context)
             }
             LockService::Keys(keys) => {
-                keys.handle_request(server, client, request, sent_at, context)
+                keys.handle_request(server, process, request, sent_at, context)
             }
-            LockService::Record(record) => record.handle_request(client, request, sent_at, context),
+            LockService::Record(record) => {
+                record.handle_request(process, request, sent_at, context)
+            }
             LockService::Connections(server) => {
-                server.handle_request(client, request, sent_at, context)
+                server.handle_request(process, request, sent_at, context)
             }
         }
     }
 
     /// Removes a client's session, key or connection if it has expired by the server's clock.
-    pub fn check_expiry(&mut self, server: ServerId, client: ClientId, context: &mut Context) {
+    pub fn check_expiry(&mut self, server: ServerId, process: ProcessId, context: &mut Context) {
         match self {
-            LockService::Sessions(sessions) => sessions.check_expiry(client, context),
+            LockService::Sessions(sessions) => sessions.check_expiry(process, context),
             LockService::Keys(keys) => keys.check_expiry(server, context),
             LockService::Record(_) => {}
-            LockService::Connections(server) => server.check_keepalive(client, context),
+            LockService::Connections(server) => server.check_keepalive(process.client, context),
         }
     }
 
@@ -220,7 +222,7 @@ impl LockService {
         &self,
         mode: OutageMode,
         server: ServerId,
-        client: ClientId,
+        process: ProcessId,
         request_sent_at: Time,
         context: &mut Context,
     ) {
@@ -234,11 +236,7 @@ impl LockService {
                 LockService::Sessions(_) | LockService::Keys(_) | LockService::Connections(_),
             ) => return,
         };
-        context.send(
-            Node::Server(server),
-            Node::Client(client),
-            Message::Reply { reply, request_sent_at },
-        );
+        context.send_to(Node::Server(server), process, Message::Reply { reply, request_sent_at });
     }
 
     /// Revokes a client's lock or its place in the queue.
@@ -254,7 +252,7 @@ impl LockService {
     }
 
     /// Returns the current lock holder, according to the service.
-    pub fn holder(&self) -> Option<ClientId> {
+    pub fn holder(&self) -> Option<ProcessId> {
         match self {
             LockService::Sessions(sessions) => sessions.holder_id(),
             LockService::Keys(keys) => keys.holder(),
@@ -311,7 +309,7 @@ impl LockService {
     /// `None` if the service cannot reply.
     pub fn validate_write(&self, write: &Write) -> Option<bool> {
         match self {
-            LockService::Sessions(sessions) => sessions.validate_token(write.client, write.token),
+            LockService::Sessions(sessions) => sessions.validate_token(write.sender(), write.token),
             LockService::Keys(keys) => Some(keys.all_servers_store(write.value)),
             LockService::Record(_) => Some(false),
             LockService::Connections(server) => Some(server.can_commit(write)),
@@ -336,7 +334,7 @@ impl LockService {
             LockService::Connections(server) => server.on_connectivity_change(client, context),
             LockService::Sessions(server) => {
                 server.observe_node(client, context);
-                server.resume_watch(client, context);
+                server.resume_watch(context.process(client), context);
             }
             LockService::Keys(_) | LockService::Record(_) => {}
         }

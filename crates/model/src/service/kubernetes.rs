@@ -29,10 +29,12 @@ use crate::time::Duration;
 /// - With `ReleaseOnCancel`, a leader that misses its deadline reads the Lease to release it, and
 ///   only then stops leading (`renew`). If that read stalls, it leads for another half deadline.
 /// - The token is `leaseTransitions`, which increases whenever the holder changes.
+/// - Each process has an identity of its own, so a restarted holder waits for its old lease, unless
+///   the client's [rules](crate::protocol::RecordClientRules) keep the identity.
 /// - The Lease is stored in etcd, and survives an etcd leader election.
 ///
-/// Not modeled: deletion of the Lease, two processes with the same identity, and the read that
-/// precedes a release on shutdown.
+/// Not modeled: deletion of the Lease, two live processes with the same identity, and the read
+/// that precedes a release on shutdown.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Kubernetes {
     /// The lease that clients request.

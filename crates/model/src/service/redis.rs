@@ -18,8 +18,9 @@ use crate::time::Duration;
 ///   key automatically.
 /// - Replication is asynchronous, and the replica is behind by `lag`. A promoted replica lacks the
 ///   writes from that window: acquisitions, renewals, releases and increments of the token counter
-///   (documentation on replication and `WAIT`). The model promotes it immediately, whereas Sentinel
-///   first waits 30 s by default (`down-after-milliseconds`).
+///   (documentation on replication and `WAIT`). The model promotes it immediately, as a planned
+///   switchover with `SENTINEL FAILOVER` does, which treats the primary as unreachable (Sentinel
+///   documentation). After a crash, Sentinel first waits 30 s (`down-after-milliseconds`).
 /// - A primary that is partitioned from its replicas and from Sentinel keeps accepting writes from
 ///   the clients that can still reach it. It discards those writes when it learns of the new
 ///   primary (Sentinel documentation; `min-replicas-to-write` bounds that window).

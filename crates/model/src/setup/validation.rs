@@ -84,8 +84,9 @@ impl Setup {
         match (self.client_rules, profile.protocol) {
             (ClientRules::Standard, _)
             | (ClientRules::Sessions(_), Protocol::Sessions(_))
-            | (ClientRules::Keys(_), Protocol::Keys(_)) => {}
-            (ClientRules::Sessions(_) | ClientRules::Keys(_), _) => {
+            | (ClientRules::Keys(_), Protocol::Keys(_))
+            | (ClientRules::Record(_), Protocol::Record(_)) => {}
+            (ClientRules::Sessions(_) | ClientRules::Keys(_) | ClientRules::Record(_), _) => {
                 return Err(SetupError::WrongProtocol(service));
             }
         }

@@ -3,7 +3,7 @@
 
 use super::run_status::RunStatus;
 use crate::enumerable::enumerable;
-use crate::node::{ClientId, Period};
+use crate::node::{ClientId, Period, ProcessId};
 use crate::outcome::RunEndReason;
 use crate::time::{Duration, Time};
 
@@ -41,8 +41,8 @@ enumerable! {
 /// The most recent lock holder, and whether it still holds the lock.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 struct Tenure {
-    client: ClientId,
-    /// Whether the client has stopped holding the lock. The lock is not necessarily free yet.
+    holder: ProcessId,
+    /// Whether the process has stopped holding the lock. The lock is not necessarily free yet.
     has_ended: bool,
 }
 
@@ -103,10 +103,10 @@ impl Schedule {
     }
 
     /// Records the current lock holder. Called after each step.
-    pub fn observe_holder(&mut self, holder: Option<ClientId>, now: Time) {
+    pub fn observe_holder(&mut self, holder: Option<ProcessId>, now: Time) {
         let previous = self.last_tenure.map(|(tenure, _)| tenure);
         let tenure = match holder {
-            Some(client) => Some(Tenure { client, has_ended: false }),
+            Some(holder) => Some(Tenure { holder, has_ended: false }),
             None => previous.map(|tenure| Tenure { has_ended: true, ..tenure }),
         };
         if tenure != previous {

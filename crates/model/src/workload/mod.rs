@@ -187,6 +187,23 @@ impl TaskState {
         }
     }
 
+    /// Returns the state of a new process, which knows only whether its single update is complete.
+    pub fn after_restart(self, workload: Workload) -> TaskState {
+        match self {
+            TaskState::Update(updater) if updater.is_confirmed => self,
+            TaskState::Update(_) | TaskState::Cron(_) | TaskState::Leader(_) => {
+                TaskState::new(workload)
+            }
+        }
+    }
+
+    /// Records that the client has learned of an accepted write, even if it is already stopping.
+    pub fn on_write_confirmed(&mut self) {
+        if let TaskState::Update(updater) = self {
+            updater.is_confirmed = true;
+        }
+    }
+
     /// Returns the job period of the client's latest attempt, or `None` if it has not run a
     /// scheduled job.
     pub fn period(self) -> Option<Period> {

@@ -12,6 +12,8 @@ pub enum ClientStatus {
     /// The work makes no progress, but the library may keep the lock alive.
     Hung,
     Releasing,
+    /// The process has exited, and a new one is due to start.
+    Restarting,
     Exited,
 }
 

@@ -13,11 +13,17 @@ pub struct Updater {
     retries_left: u8,
     /// Whether the current attempt has failed to produce a confirmed write.
     pub has_failed: bool,
+    /// Whether the client has learned that storage accepted its write, so a restart does not repeat it.
+    pub is_confirmed: bool,
 }
 
 impl Updater {
     pub fn new(retries: bool) -> Updater {
-        Updater { retries_left: if retries { MAX_RETRIES } else { 0 }, has_failed: false }
+        Updater {
+            retries_left: if retries { MAX_RETRIES } else { 0 },
+            has_failed: false,
+            is_confirmed: false,
+        }
     }
 
     pub fn can_retry(self) -> bool {

@@ -68,7 +68,11 @@ impl World {
             (Blocker::Holder(holder), None)
         } else if let LockService::Keys(keys) = &self.service
             && keys.holder().is_none()
-            && !is_majority(available().filter(|&server| keys.is_free_for(server, waiter)).count())
+            && !is_majority(
+                available()
+                    .filter(|&server| keys.is_free_for(server, self.process(waiter)))
+                    .count(),
+            )
         {
             (Blocker::SplitVote, None)
         } else if self.messages_in_flight(waiter).any(|message| self.is_awaited(waiter, message)) {
@@ -83,19 +87,21 @@ impl World {
     /// Returns the holder, unless the lock is ready for `waiter` or has just been granted to it.
     fn blocking_holder(&self, waiter: ClientId, at: Time) -> Option<ClientId> {
         let holder = self.service.holder()?;
+        let process = self.process(waiter);
+        let is_own = holder == process
+            || self.setup().client_rules.keeps_identity() && holder.precedes(process);
         let is_grant =
             |message: &Message| matches!(message, Message::Reply { reply: Reply::Granted(_), .. });
         let is_ready = match self.clients[waiter.index()].lock() {
             LockClient::Record(_) => self.takeover_time(waiter).is_some_and(|time| time <= at),
             LockClient::Keys(lock) => {
-                holder == waiter
-                    && (lock.can_use_own_key() || self.messages_in_flight(waiter).any(is_grant))
+                is_own && (lock.can_use_own_key() || self.messages_in_flight(waiter).any(is_grant))
             }
             LockClient::Sessions(_) | LockClient::Connection(_) => {
-                holder == waiter && !self.service.is_queued(waiter)
+                is_own && !self.service.is_queued(process)
             }
         };
-        if is_ready { None } else { Some(holder) }
+        if is_ready { None } else { Some(holder.client) }
     }
 
     /// Returns from when a waiter that times the lease itself may take the current record over.
@@ -106,14 +112,15 @@ impl World {
         lock.takeover_time(service.owner_identity()?, service.version(), client.clock(), self.now)
     }
 
-    /// Iterates over the messages between `client` and the lock servers.
+    /// Iterates over the messages between the latest process of `client` and the lock servers.
     fn messages_in_flight(&self, client: ClientId) -> impl Iterator<Item = &Message> {
         let is_lock_traffic = move |ends: [Node; 2]| {
             ends.contains(&Node::Client(client)) && !ends.contains(&Node::Storage)
         };
         self.event_queue.iter().filter_map(move |(_, event)| match event {
-            ScheduledEvent::MessageArrives(Envelope { from, to, message })
-                if is_lock_traffic([*from, *to]) =>
+            ScheduledEvent::MessageArrives(Envelope { from, to, generation, message })
+                if is_lock_traffic([*from, *to])
+                    && *generation == self.generations[client.index()] =>
             {
                 Some(message)
             }

@@ -26,6 +26,10 @@ impl Actors<'_> {
         else {
             return;
         };
+        // Its connection is not the one that the client uses now.
+        if context.is_orphaned(&envelope) {
+            return;
+        }
         let connection = *context.connection;
         let is_ideal = connection.transport == Transport::Ideal;
         let fate = match mode {
@@ -46,7 +50,13 @@ impl Actors<'_> {
             }
             OutageMode::Drop if !is_ideal => {}
             _ if connection.queues_requests() => {}
-            _ => self.service.handle_request_during_outage(mode, server, client, sent_at, context),
+            _ => self.service.handle_request_during_outage(
+                mode,
+                server,
+                context.process(client),
+                sent_at,
+                context,
+            ),
         }
     }
 
@@ -75,6 +85,19 @@ impl Actors<'_> {
                 DisconnectionCause::Backoff,
                 since,
             ));
+        }
+    }
+
+    /// Replaces the connections of a client that has restarted. If the servers refuse connections, its
+    /// driver begins a new backoff.
+    pub(super) fn connect_new_process(&mut self, client: ClientId, context: &mut Context) {
+        context.network.restart(client);
+        self.service.on_connectivity_change(client, context);
+        if context.connection.queues_requests()
+            && self.outages.mode().is_some_and(OutageMode::resets_connections)
+        {
+            let refused = broken_by_outage(client, DisconnectionCause::Backoff, context.now);
+            context.add_broken_connection(refused);
         }
     }
 

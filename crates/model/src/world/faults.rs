@@ -103,7 +103,11 @@ impl Actors<'_> {
                     return self.begin_fault(failover, context);
                 }
             }
-            (_, Target::Client(id)) => self.client(id).begin_fault(kind, amount, context),
+            // The client schedules its own restart, because it may handle the fault later or never.
+            (FaultKind::Crash | FaultKind::Shutdown, Target::Client(id)) => {
+                return self.client(id).begin_fault(kind, duration, context);
+            }
+            (_, Target::Client(id)) => self.client(id).begin_fault(kind, duration, context),
             // The fault table rules out all other targets.
             (
                 _,
@@ -151,6 +155,10 @@ impl Actors<'_> {
                     self.recover_connections(context);
                     self.retry_writes(context);
                 }
+            }
+            (FaultKind::Crash | FaultKind::Shutdown, Target::Client(id)) => {
+                self.client(id).restart(context);
+                self.connect_new_process(id, context);
             }
             (_, Target::Client(id)) => self.client(id).end_fault(kind, context),
             (

@@ -74,6 +74,7 @@ impl Hash for World {
             storage,
             clients,
             attempts,
+            generations,
             progress,
             outages,
             steps: _,
@@ -81,7 +82,7 @@ impl Hash for World {
         (now, event_queue, faults, network, random, service, storage, clients, attempts)
             .hash(state);
         let last_activity = if self.workload_repeats() { faults.last_activity } else { None };
-        (progress, outages, last_activity).hash(state);
+        (generations, progress, outages, last_activity).hash(state);
     }
 }
 

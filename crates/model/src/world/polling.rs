@@ -42,7 +42,8 @@ impl World {
         if self.now < self.earliest_polling_skip(id)
             || !polls(id)
             || self.has_skewed_clocks()
-            || polls(self.service.holder()?)
+            || self.service.holder().is_none()
+            || self.current_holder().is_some_and(polls)
         {
             return None;
         }

@@ -3,12 +3,12 @@
 
 mod lock;
 
-use ClientStatus::{Exited, Hung, Idle, Releasing, Waiting, Working};
+use ClientStatus::{Exited, Hung, Idle, Releasing, Restarting, Waiting, Working};
 
 use super::World;
 use crate::event_queue::{ScheduledEvent, Timer};
 use crate::message::{Envelope, Message};
-use crate::node::{ClientId, Period, ServerId};
+use crate::node::{ClientId, Period, ProcessId, ServerId};
 use crate::outcome::{RunEnd, RunEndReason};
 use crate::protocol::{Protocol, RenewMode};
 use crate::setup::AbortPolicy;
@@ -84,6 +84,11 @@ impl World {
             && self.storage.has_pending_write_of(id)
             && self.network.blocks_write(id, self.setup().check);
         if awaits_commit { Releasing } else { status }
+    }
+
+    /// Returns the status of a process. One that a restart has replaced has exited.
+    fn process_status(&self, process: ProcessId) -> ClientStatus {
+        if process == self.process(process.client) { self.status(process.client) } else { Exited }
     }
 
     pub(super) fn clients_in(&self, statuses: &[ClientStatus]) -> impl Iterator<Item = ClientId> {
@@ -171,7 +176,7 @@ impl World {
             Waiting => !self.waits_forever(id) && !self.are_jobs_blocked_forever(),
             Releasing => !self.is_locked_out(id),
             Hung => self.has_pending_fault(),
-            Idle | Exited => false,
+            Idle | Restarting | Exited => false,
         }
     }
 
@@ -269,7 +274,8 @@ impl RunStatus for World {
     }
 
     fn jobs_await_release(&self) -> bool {
-        self.setup().jobs_wait() && self.service.holder().is_none_or(|id| self.status(id) != Exited)
+        self.setup().jobs_wait()
+            && self.service.holder().is_none_or(|holder| self.process_status(holder) != Exited)
     }
 
     fn pending_timers(&self) -> usize {
@@ -310,7 +316,7 @@ impl RunStatus for World {
 
     fn scan_phase(&self) -> Duration {
         // A hung holder never reaches the end of its tenure, where it may stop renewing.
-        let can_expire = match self.service.holder() {
+        let can_expire = match self.current_holder() {
             Some(id) if self.status(id) == Hung && self.is_lock_stuck() => {
                 self.setup().can_expire_between_renewals(id)
             }
@@ -332,7 +338,7 @@ impl RunStatus for World {
     fn has_stable_leader(&self) -> bool {
         let is_settled = |id| self.is_stable_since_last_fault(id) || self.is_stale_forever(id);
         !self.config.can_expire_without_fault
-            && self.service.holder().is_some_and(|holder| self.is_stable_holder(holder))
+            && self.current_holder().is_some_and(|holder| self.is_stable_holder(holder))
             && self.clients_in(&[Working]).all(is_settled)
             && !self.is_split_brain_settling()
     }

@@ -4,9 +4,10 @@ use locksim_model::activity::{Activity, Blocker};
 use locksim_model::trace::SpanKind;
 use locksim_model::{ClientId, Duration, FaultKind, Interval, Time, Trace};
 use locksim_test_support::{
-    A, B, any_setups, first_acquisition, millis, query_string, run, run_query, sample, spans_of,
-    sweep,
+    A, B, first_acquisition, millis, query_string, run, run_query, spans_of, sweep,
 };
+
+use crate::support::setups_with_and_without_restarts;
 
 /// Iterates over the blockers of `client`, each with its duration.
 fn waits(trace: &Trace, client: ClientId) -> impl Iterator<Item = (Blocker, Duration)> {
@@ -24,7 +25,7 @@ fn time_blocked(trace: &Trace, wanted: Blocker) -> Duration {
 
 #[test]
 fn each_instant_has_one_activity_and_each_instant_of_a_wait_one_blocker() {
-    for params in sample(any_setups()).take(sweep::input_count(5_000)) {
+    for params in setups_with_and_without_restarts() {
         let (trace, query) = (run(params), query_string(&params));
         for client in trace.setup.client_ids() {
             let mut end = Time::ZERO;
@@ -55,7 +56,7 @@ fn each_instant_has_one_activity_and_each_instant_of_a_wait_one_blocker() {
 #[test]
 fn blocking_holder_owns_the_lock_throughout_its_span() {
     let mut hits = 0;
-    for params in sample(any_setups()).take(sweep::input_count(5_000)) {
+    for params in setups_with_and_without_restarts() {
         let trace = run(params);
         let tenures = spans_of(&trace, SpanKind::Ownership);
         for own in trace.causes.activities.iter().flatten() {

@@ -4,7 +4,9 @@ use locksim_model::causes::Causes;
 use locksim_model::event::{LockEndReason, MessageTopic};
 use locksim_model::fact::{LeaseOrigin, MessageFate};
 use locksim_model::{EventKind, FaultKind};
-use locksim_test_support::{A, any_setups, at_millis, query_string, run, run_query, sample, sweep};
+use locksim_test_support::{A, at_millis, query_string, run, run_query};
+
+use crate::support::setups_with_and_without_restarts;
 
 fn causes(query: &str) -> Causes {
     run_query(&["scenario=custom&", query].concat()).causes.clone()
@@ -80,7 +82,7 @@ fn expiry_says_when_its_lease_began() {
 #[test]
 fn every_write_lock_end_and_fault_event_has_its_cause() {
     use EventKind::*;
-    for params in sample(any_setups()).take(sweep::input_count(5_000)) {
+    for params in setups_with_and_without_restarts() {
         let trace = run(params);
         let (causes, mut ends) = (&trace.causes, trace.causes.lock_ends.iter());
         for (index, event) in trace.events.iter().enumerate() {

@@ -1,10 +1,13 @@
 //! Lock guarantees, checked on random runs: mutual exclusion, local leases that the service honors,
 //! and increasing fencing tokens.
 
-use locksim_model::event::{AbortReason, Token};
+use locksim_model::event::{AbortReason, LockEndReason, Token};
 use locksim_model::protocol::{ReleaseMode, RenewMode};
-use locksim_model::trace::SpanKind;
-use locksim_model::{Duration, EventKind, Extent, Fault, FaultKind, ServiceKind, Target, Trace};
+use locksim_model::trace::{Span, SpanKind};
+use locksim_model::{
+    ClientId, Duration, Event, EventKind, Extent, Fault, FaultKind, ServiceKind, Target, Time,
+    Trace,
+};
 use locksim_params::{ClockAdjustment, Params, ServiceOption, ranges};
 use locksim_test_support::{
     Coverage, check_with_hits, custom_setups, find_overlap, has_event, resolve_query, run_query,
@@ -85,6 +88,60 @@ fn is_contended(trace: &Trace, kind: SpanKind) -> bool {
     spans_of(trace, kind).windows(2).any(|pair| pair[0].client != pair[1].client)
 }
 
+/// Returns the parts of the local leases that the service has to honor. A session that depends on
+/// its node's health check ends when that check fails, whatever is left of its lease.
+fn guaranteed_leases(trace: &Trace) -> Vec<Span> {
+    let ownerships = spans_of(trace, SpanKind::Ownership);
+    let node_failures = node_failures(trace);
+    let guaranteed_part = |lease: Span| {
+        let grant = ownerships
+            .iter()
+            .rfind(|ownership| ownership.client == lease.client && ownership.from <= lease.from);
+        match grant.filter(|grant| node_failures.contains(&(grant.client, grant.to))) {
+            None => Some(lease),
+            Some(grant) if grant.to <= lease.from => None,
+            Some(grant) => Some(Span { to: lease.to.min(grant.to), ..lease }),
+        }
+    };
+    spans_of(trace, SpanKind::LocalLease).into_iter().filter_map(guaranteed_part).collect()
+}
+
+/// Returns each holder that loses its lock because its node fails a health check, with the time.
+fn node_failures(trace: &Trace) -> Vec<(ClientId, Time)> {
+    let failure = |event: &Event| match event.kind {
+        EventKind::LockEnded { client, reason: LockEndReason::NodeFailed } => {
+            Some((client, event.at))
+        }
+        _ => None,
+    };
+    trace.events.iter().filter_map(failure).collect()
+}
+
+/// A run in which Consul ends the holder's session halfway through its local lease.
+const FAILED_NODE: &str = "service=consul&scenario=partition";
+
+#[test]
+fn node_fails_its_health_check_only_after_a_partition_as_long_as_its_timeout() {
+    let setups = prop_oneof![
+        9 => custom_setups(&[ServiceKind::Consul]),
+        1 => Just(*resolve_query(FAILED_NODE).params()),
+    ];
+    check_with_hits(setups, 200, 5, |params| {
+        let trace = Trace::of(params.resolve().setup());
+        let timeout = trace.setup.profile().node_timeout();
+        let failures = node_failures(&trace);
+        for &(client, at) in &failures {
+            let is_cause = |span: &Span| {
+                span.client == client
+                    && matches!(span.kind, SpanKind::Partition(_))
+                    && timeout.is_some_and(|timeout| span.from + timeout <= at && at <= span.to)
+            };
+            prop_assert!(trace.spans().iter().any(is_cause), "{} at {}", client, at);
+        }
+        Ok(Coverage::hit_if(!failures.is_empty()))
+    });
+}
+
 #[test]
 fn local_leases_never_overlap_unless_service_can_fail() {
     check_with_hits(any_setups(), 200, 100, |params| {
@@ -94,7 +151,7 @@ fn local_leases_never_overlap_unless_service_can_fail() {
         if service_can_fail(&params) {
             return Ok(Coverage::Vacuous);
         }
-        prop_assert_eq!(overlap, None);
+        prop_assert_eq!(find_overlap(&guaranteed_leases(&trace)), None);
         Ok(Coverage::hit_if(is_contended(&trace, SpanKind::LocalLease)))
     });
 }
@@ -138,22 +195,24 @@ fn service_never_grants_lock_to_two_clients_at_same_time() {
 
 #[test]
 fn client_owns_lock_throughout_local_lease_unless_service_can_fail() {
+    let unowned_lease = |trace: &Trace| {
+        let ownerships = spans_of(trace, SpanKind::Ownership);
+        guaranteed_leases(trace).into_iter().find(|lease| {
+            !ownerships.iter().any(|ownership| {
+                ownership.client == lease.client
+                    && ownership.from <= lease.from
+                    && lease.to <= ownership.to
+            })
+        })
+    };
+    assert_eq!(unowned_lease(&run_query(FAILED_NODE)), None);
     check_with_hits(any_setups(), 200, 100, |params| {
         if service_can_fail(&params) {
             return Ok(Coverage::Vacuous);
         }
         let trace = Trace::of(params.resolve().setup());
-        let ownerships = spans_of(&trace, SpanKind::Ownership);
-        let leases = spans_of(&trace, SpanKind::LocalLease);
-        for lease in &leases {
-            let is_covered = ownerships.iter().any(|ownership| {
-                ownership.client == lease.client
-                    && ownership.from <= lease.from
-                    && lease.to <= ownership.to
-            });
-            prop_assert!(is_covered, "{:?} is not within any of {:?}", lease, ownerships);
-        }
-        Ok(Coverage::hit_if(!leases.is_empty()))
+        prop_assert_eq!(unowned_lease(&trace), None, "{:?}", spans_of(&trace, SpanKind::Ownership));
+        Ok(Coverage::hit_if(!guaranteed_leases(&trace).is_empty()))
     });
 }
 

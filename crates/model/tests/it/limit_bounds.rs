@@ -12,7 +12,7 @@ use locksim_model::{
 };
 use locksim_params::library::LibraryId;
 use locksim_params::{Params, RenewalChoice, Scenario, ranges};
-use locksim_test_support::{A, B, logarithmic, millis, sample, sweep};
+use locksim_test_support::{A, B, logarithmic, millis, resolve_query, sample, sweep};
 use proptest::prelude::*;
 use proptest::sample::select;
 
@@ -89,7 +89,10 @@ fn assert_mostly_known(limits: &[LimitValue]) {
 fn disruption_is_tolerated_up_to_its_limit_and_not_beyond_the_margin() {
     let (mut limits, mut draws) = (Vec::new(), sample((any::<u32>(), 0..1_000_u64)));
     let outages = [OutageMode::Hang, OutageMode::Refuse].map(Disruption::Outage);
-    for params in locks() {
+    let regression = resolve_query(
+        "service=zookeeper&scenario=normal&lease=0.92&renew=on&work=1.0948&max-session=0.92",
+    );
+    for params in locks().chain([*regression.params()]) {
         let lock = *params.resolve().setup();
         for disruption in [Disruption::Pause].into_iter().chain(outages) {
             let search = ToleranceSearch::new(&lock, disruption);
@@ -110,7 +113,10 @@ fn disruption_is_tolerated_up_to_its_limit_and_not_beyond_the_margin() {
                 _ => Duration::ZERO,
             };
             let beyond = worst.to_setup(limit + margin + millis(1));
-            assert!(is_lost(beyond, disruption), "tolerates {:?}", beyond.faults);
+            // A limit of zero has no margin if the shortest disruption costs the lock. A longer
+            // outage can then be harmless, because no session expires while it lasts.
+            let fails_at_once = limit.is_zero() && is_lost(worst.to_setup(millis(1)), disruption);
+            assert!(fails_at_once || is_lost(beyond, disruption), "tolerates {:?}", beyond.faults);
             let random = draws.by_ref().take(3).map(|(seed, permille)| {
                 let at =
                     Time::ZERO + lock.latency * 5 + worst.run.clients[A].work * permille / 1_000;

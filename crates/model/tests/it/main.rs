@@ -25,6 +25,7 @@ mod partitions;
 mod production;
 mod properties;
 mod redlock;
+mod restarts;
 mod retries;
 mod schedules;
 mod search;

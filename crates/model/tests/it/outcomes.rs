@@ -5,8 +5,8 @@ use locksim_model::event::{
     LockEndReason, Node, Observer as _, RejectReason, Token, Version, Write,
 };
 use locksim_model::{
-    ClientId, Duration, Event, EventKind, Outcome, OutcomeClass, ServerId, ServiceKind,
-    StorageCheckKind, Time,
+    ClientId, Duration, Event, EventKind, Generation, Outcome, OutcomeClass, ServerId, ServiceKind,
+    StorageCheckKind, Time, WorkloadKind,
 };
 use locksim_params::{Keyword, Params, Scenario};
 use locksim_test_support::{
@@ -327,6 +327,8 @@ fn write_within_local_lease_is_not_late_even_if_lock_is_lost() {
     let accepted = |client, version| {
         let write = Write {
             client,
+            generation: Generation::FIRST,
+            workload: WorkloadKind::Update,
             token: None,
             value: None,
             base_version: Version::default(),
@@ -351,6 +353,7 @@ fn write_within_local_lease_is_not_late_even_if_lock_is_lost() {
             at: Time::ZERO + seconds(second as u64),
             actor,
             attempt: None,
+            generation: Generation::FIRST,
             kind,
         });
     }

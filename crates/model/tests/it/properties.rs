@@ -9,7 +9,9 @@ use locksim_model::{
     Start, Time,
 };
 use locksim_params::Params;
-use locksim_test_support::{SimulatedRun, custom_setups, run, seconds, seeded, update_setups};
+use locksim_test_support::{
+    SimulatedRun, custom_setups, run, seconds, seeded, update_setups, with_restarts,
+};
 use proptest::prelude::*;
 
 /// Runs `world` to completion, and returns its remaining events, end time and waiting clients.
@@ -42,9 +44,14 @@ fn is_external(kind: EventKind) -> bool {
     )
 }
 
-/// Generates setups that use either a built-in scenario or custom faults, with equal probability.
+/// Generates setups that use a built-in scenario, custom faults, or those and restarts, with equal
+/// probability.
 fn any_setups() -> impl Strategy<Value = Params> {
-    prop_oneof![update_setups(), custom_setups(ServiceKind::ALL)]
+    prop_oneof![
+        update_setups(),
+        custom_setups(ServiceKind::ALL),
+        with_restarts(custom_setups(ServiceKind::ALL))
+    ]
 }
 
 /// Returns an upper bound on the end times of a run's faults.
@@ -67,8 +74,21 @@ fn end_of_faults(trace: &SimulatedRun) -> Time {
     trace.setup.faults.iter().filter_map(end_time).max().unwrap_or(Time::ZERO)
 }
 
+/// Returns whether a write replaces another client's write without having read it. The processes of
+/// one client all make the same update, so they lose nothing by replacing each other's writes.
+fn erases_other_update(trace: &SimulatedRun) -> bool {
+    let mut earlier: Vec<(Version, ClientId)> = Vec::new();
+    trace.events.iter().any(|event| {
+        let EventKind::WriteAccepted { write, version } = event.kind else { return false };
+        earlier.push((version, write.client));
+        earlier
+            .iter()
+            .any(|&(version, client)| version > write.base_version && client != write.client)
+    })
+}
+
 proptest! {
-    #![proptest_config(seeded(100))]
+    #![proptest_config(seeded(150))]
 
     #[test]
     fn same_setup_produces_same_trace(params in any_setups()) {
@@ -108,8 +128,9 @@ proptest! {
         let trace = run(params);
         let has_terminated = |client| {
             let client_events = trace.events.iter().filter(|event| event.client() == Some(client));
-            client_events.map(|event| event.kind).any(|kind| {
-                matches!(kind, EventKind::Finished | EventKind::Crashed)
+            let mut last_process = client_events.map(|event| event.kind).rev().take_while(|kind| *kind != EventKind::Restarted);
+            last_process.any(|kind| {
+                matches!(kind, EventKind::Finished | EventKind::Crashed | EventKind::ShutDown { releases: false })
                     || matches!(kind, EventKind::Aborted { reason: AbortReason::SessionEnded | AbortReason::RequestFailed })
             })
         };
@@ -137,6 +158,7 @@ proptest! {
             let state = &mut states[client.index()];
             match (*state, event.kind) {
                 (_, kind) if is_external(kind) => {}
+                (_, EventKind::Restarted) => *state = ProcessState::Running,
                 (ProcessState::Running, EventKind::Paused { .. }) => *state = ProcessState::Paused,
                 (ProcessState::Paused, EventKind::Resumed) => *state = ProcessState::Running,
                 (ProcessState::Running | ProcessState::Paused, EventKind::Crashed) => *state = ProcessState::Crashed,
@@ -153,7 +175,7 @@ proptest! {
         let mut done = [false; ClientId::MAX];
         for event in run(params).trace.events {
             if let Some(client) = event.client().filter(|_| !is_external(event.kind)) {
-                prop_assert!(!done[client.index()], "{:?}", event);
+                prop_assert!(!done[client.index()] || event.kind == EventKind::Restarted, "{:?}", event);
                 done[client.index()] = event.kind == EventKind::Finished;
             }
         }
@@ -171,7 +193,7 @@ proptest! {
                 .filter(|event| event.client() == Some(client))
                 .map(|event| event.kind)
                 .collect();
-            for client_events in client_events.split(|kind| *kind == EventKind::Retrying) {
+            for client_events in client_events.split(EventKind::begins_attempt) {
             let steps: Vec<u8> = client_events
                 .iter()
                 .filter_map(|kind| match kind {
@@ -284,7 +306,11 @@ proptest! {
             }
         }
         let has_every_update = update_counts.last().is_some_and(|(_, count)| *count == outcome.accepted);
-        prop_assert_eq!(outcome.class() == OutcomeClass::Corrupted, !has_every_update);
+        if trace.setup.faults.iter().any(Fault::restarts_client) {
+            prop_assert_eq!(outcome.class() == OutcomeClass::Corrupted, erases_other_update(&trace));
+        } else {
+            prop_assert_eq!(outcome.class() == OutcomeClass::Corrupted, !has_every_update);
+        }
         // A late write that is based on the latest value loses no data, but the run is still not
         // safe.
         prop_assert!(outcome.overwritten == 0 || outcome.class() != OutcomeClass::Safe);

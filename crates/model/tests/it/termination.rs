@@ -31,6 +31,8 @@ fn finished_runs() -> impl Iterator<Item = (Params, Trace)> {
          &tick=1.125&max-session=1.5",
         "service=kubernetes&workload=cron&scenario=failover&lease=1.304457&renew=off&work=2.282\
          &every=2.286575&schedule=fixed-rate&hold=2.941365&shutdown=keep&clients=5&release=naive",
+        // A leader that works on after a failed renewal is not stable.
+        "library=redisson&workload=leader&scenario=clock-jump&lease=6&work=0.003557",
         // The hung holder reconnects before each renewal, and at last does so too late.
         "service=zookeeper&scenario=hang&storage=conditional&lease=2.662&work=1&hold=0.48&interval=1.85\
          &unlock=early&jitter=244.257&tick=1.102466&worst-backoff=on",

@@ -1,11 +1,13 @@
 //! Tests the next-step suggestion: its label and the run that it leads to.
 
 use locksim_analysis::Run;
-use locksim_model::{Duration, Time};
+use locksim_model::{Duration, OutcomeClass, ServiceKind, Time};
 use locksim_next_step::{Benefit, FollowUp, FollowUpAction, NextStep, button_label, next_step};
 use locksim_params::{Keyword, Query, Resolved};
 use locksim_test_support::menus::menu_columns;
-use locksim_test_support::{any_setups, mixed_setups, query_string, run_query, sample, sweep};
+use locksim_test_support::{
+    any_setups, mixed_setups, query_string, resolve_query, run_query, sample, sweep,
+};
 use locksim_view::diagram::live::{LivePause, can_pause, invites_longer_pause, stand_in};
 use locksim_view::diagram::{Placement, Scene};
 
@@ -60,6 +62,23 @@ fn first_page_leads_through_fencing_the_retry_and_redlock_wherever_a_is_resumed(
 fn each_run_of_the_menus_leads_to_the_lesson_without_repeating_a_run() {
     for run in menu_columns().into_iter().flat_map(|column| column.runs) {
         path_to_lesson(run);
+    }
+}
+
+#[test]
+fn crash_leads_to_a_restart_that_loses_nothing_and_then_to_the_pause() {
+    let with_lease = ServiceKind::ALL.iter().filter(|&&service| service != ServiceKind::Postgres);
+    for service in with_lease.map(|service| service.keyword()) {
+        let crash = Run::of(&resolve_query(&format!("service={service}&scenario=crash")));
+        let suggestion = FollowUp::of(&crash).on_page;
+        assert_eq!(suggestion.button.title, "What if A comes back?", "{service}");
+        let FollowUpAction::ShowRun(query) = suggestion.action else { panic!("{suggestion:?}") };
+        assert!(query.contains("faults=crash:A:work~0.25:2"), "{query}");
+
+        let restart = Run::of(&resolve_query(&query));
+        let outcome = &restart.trace.outcome;
+        assert_eq!((outcome.class(), outcome.accepted), (OutcomeClass::Safe, 2), "{query}");
+        assert_eq!(FollowUp::of(&restart).on_page.button.title, "What if A pauses?", "{query}");
     }
 }
 

@@ -164,6 +164,7 @@ mod tests {
                 (ClientRules::Standard, _)
                     | (ClientRules::Sessions(_), Protocol::Sessions(_))
                     | (ClientRules::Keys(_), Protocol::Keys(_))
+                    | (ClientRules::Record(_), Protocol::Record(_))
             );
             assert!(is_match, "{}", library.name);
         }

@@ -333,12 +333,35 @@ fn faults_with_missing_target_are_reported_and_dropped() {
         let (query, notices) = Query::parse(url);
         assert_eq!(notices.len(), 1, "{url}: {notices:?}");
         let message = notices[0].to_string();
-        assert!(
-            message.contains("targets a client or server that is not in this run"),
-            "{message}"
-        );
+        let is_impossible = url.contains("faults=crash:redis1") || url.contains("faults=failover");
+        let reason = if is_impossible {
+            "is not possible with service="
+        } else {
+            "targets a client or server that is not in this run"
+        };
+        assert!(message.contains(reason), "{message}");
         assert!(query.print().contains(&["&", remaining].concat()), "{url}: {}", query.print());
         Trace::of(query.run().setup());
+    }
+}
+
+#[test]
+fn error_for_a_fault_quotes_it_and_says_what_is_allowed() {
+    for (entry, expected) in [
+        ("pause:A:49h:1", "Expected a start of at most 48 h."),
+        ("pause:A:work~49h:1", "Expected a start of at most 48 h."),
+        ("crash:A:1:49h", "Expected a duration of at most 48 h."),
+        ("jump:A:1:11d", "Expected a clock change of at most 240 h."),
+        ("pause:A:1", "Expected a duration after the start, as in pause:A:work~0.25:8."),
+        ("back:A:1", "Expected an amount after the start, as in back:A:1:6."),
+        ("leak:A:1:2", "Expected no duration, as in leak:A:0."),
+        ("crash:service:read:0.5", "with service=etcd. It requires one of redis, redlock."),
+        ("cr:C:1", "targets a client or server that is not in this run."),
+    ] {
+        let (_, notices) = Query::parse(&format!("scenario=custom&faults=crash:B:9,{entry}"));
+        let [notice] = &notices[..] else { panic!("{entry}: {notices:?}") };
+        let message = notice.message().replace('\u{a0}', " ");
+        assert!(message.contains(entry) && message.ends_with(expected), "{message}");
     }
 }
 

@@ -17,6 +17,8 @@ fn runs(count: usize) -> impl Iterator<Item = Resolved> {
         .chain(
             [
                 "library=redis-py&scenario=custom&lease=3&pause=1.25&work=1.5&client-a=renews",
+                "library=redis-py&workload=cron&scenario=custom&lease=0.684&renew=work&work=2.5&every=1.25\
+                 &schedule=fixed-rate&hold=2.983&interval=2.761&jitter=38.566&client-a=checks",
                 "library=curator&workload=leader&scenario=check-pause&lease=6",
                 "library=patroni&scenario=check-pause",
                 "library=patroni&workload=cron&scenario=custom&lease=2.5&pause=0.75&renew=off&check=on&work=2.25\

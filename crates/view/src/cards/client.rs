@@ -5,7 +5,7 @@ use locksim_analysis::snapshot::{
 };
 use locksim_model::activity::{Activity, Blocker};
 use locksim_model::event::{AbortReason, LockEndReason, MessageTopic};
-use locksim_model::{ClientId, Duration, Route, ServerId, Setup};
+use locksim_model::{ClientId, Duration, Generation, Route, ServerId, Setup};
 
 use super::Emphasis::{Alert, Quiet, Strong};
 use super::{Phrase, Sheet, describe_offset, format_short};
@@ -94,7 +94,7 @@ impl ClientCard {
 }
 
 fn headline(client: &ClientState, snapshot: &Snapshot) -> Phrase {
-    let is_holder = snapshot.service.lock.holder() == Some(client.id);
+    let is_holder = snapshot.service.live_holder() == Some(client.id);
     let StorageState { lines, lost_lines, .. } = &snapshot.storage;
     let is_stale = client.copy.as_ref().is_some_and(|copy| copy.is_stale);
     match (client.belief, &client.result) {
@@ -107,6 +107,7 @@ fn headline(client: &ClientState, snapshot: &Snapshot) -> Phrase {
         }
         (None, None) if client.exit.is_some() => Strong.of("never wrote"),
         (None, None) if is_holder => Quiet.of("not yet notified"),
+        (None, None) if client.generation != Generation::FIRST => Strong.of("has restarted"),
         (None, None) => Quiet.of("has no lock"),
         (None, Some(UpdateResult::Sent)) => Strong.of("sent its copy"),
         (None, Some(UpdateResult::Accepted { had_lock: true, .. })) => Strong.of("wrote its copy"),
@@ -132,7 +133,7 @@ fn status(client: &ClientState, snapshot: &Snapshot) -> Phrase {
         (Some(Exit::Crash), _) | (None, Activity::Dead) => Strong.of("crashed"),
         (None, Activity::Paused) => Strong.of("paused"),
         (None, Activity::Hung) => Strong.of("hangs"),
-        (None, Activity::Waiting(blocker)) => wait(client.id, blocker),
+        (None, Activity::Waiting(blocker)) => wait(client.id, blocker, snapshot),
         (None, Activity::Reading) => Quiet.of("reads the file"),
         (None, Activity::Working) if client.result.is_none() => {
             Quiet.of(match (client.activity_duration.as_millis() + 500) / 1_000 {
@@ -154,8 +155,11 @@ fn status(client: &ClientState, snapshot: &Snapshot) -> Phrase {
     }
 }
 
-fn wait(waiter: ClientId, blocker: Blocker) -> Phrase {
+fn wait(waiter: ClientId, blocker: Blocker, snapshot: &Snapshot) -> Phrase {
     match blocker {
+        Blocker::Holder(holder) if holder == waiter && snapshot.service.is_holder_replaced => {
+            Quiet.of("awaits its old lock")
+        }
         Blocker::Holder(holder) if holder == waiter => Quiet.of("is blocked by itself"),
         Blocker::Holder(holder) => Quiet.of(format!("waits for {holder}")),
         Blocker::OwnPause => Strong.of("paused"),
@@ -170,8 +174,11 @@ fn wait(waiter: ClientId, blocker: Blocker) -> Phrase {
 
 /// Says what follows from a client's update.
 fn consequence(client: &ClientState, snapshot: &Snapshot) -> Phrase {
-    let is_holder = snapshot.service.lock.holder() == Some(client.id);
+    let is_holder = snapshot.service.live_holder() == Some(client.id);
     match &client.result {
+        // A previous process has completed the update.
+        None if snapshot.storage.lost_lines.contains(&client.id) => Alert.of("its line is lost"),
+        None if snapshot.storage.lines.contains(&client.id) => Quiet.of("its line is in the file"),
         None => Quiet.of("has not started"),
         Some(UpdateResult::Sent) => Quiet.of("awaits no reply"),
         Some(UpdateResult::Aborted(_)) if is_holder => Quiet.of("unaware of its lock"),
@@ -233,7 +240,7 @@ fn service_connection(client: &ClientState, snapshot: &Snapshot, setup: &Setup) 
         _ if reachable < servers.into() => broken(&format!("reaches {reachable} of {servers}")),
         (Some(message), _) => held_message(message),
         (None, None) if snapshot.service.has_outage => broken(""),
-        _ if snapshot.service.lock.holder() == Some(client.id) => {
+        _ if snapshot.service.live_holder() == Some(client.id) => {
             ConnectionState::Holding.labeled("")
         }
         (None, None | Some(LockEndReason::Released)) => Connection::default(),

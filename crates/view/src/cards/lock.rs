@@ -131,8 +131,10 @@ fn meter(service: &ServiceState, setup: &Setup) -> Meter {
             None => still(format!("Free: {}", describe_end(end)), "", 0),
         },
         LockState::Held { holder, token, lease } => {
+            let holder = holder.client;
             let token = setup.check.checked_token(token);
             let label = match token.map(|token| format!("token {token}")).or(keys(holder)) {
+                _ if service.is_holder_replaced => format!("{holder}’s old process holds it"),
                 Some(detail) => format!("{holder} holds the lock, {detail}"),
                 None => format!("{holder} holds the lock"),
             };

@@ -141,6 +141,10 @@ impl Exercise {
             let allowed = join_with_and(&allowed);
             return Some(format!("faults={fault}: this exercise allows only {allowed}."));
         }
+        if let Some(fault) = injected.iter().find(|fault| fault.restarts_client()) {
+            let fault = faults::print_fault(fault);
+            return Some(format!("faults={fault}: this exercise allows no restart of a client."));
+        }
         if injected.len() > max_faults.into() {
             let given = spell_number(injected.len());
             let max = spell_number(max_faults.into());

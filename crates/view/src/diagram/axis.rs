@@ -359,6 +359,7 @@ fn visible_event_times(run: &Run) -> Vec<Time> {
             client.write_reply_at,
             client.crashed_at,
             client.shut_down_at,
+            client.restarted_at,
             aborted_at,
         ];
         times.extend(instants.into_iter().flatten());

@@ -161,14 +161,12 @@ impl Figure<'_> {
         if verdict.steps.is_empty() {
             return 0;
         }
-        let steps = |width: f64| {
-            verdict.steps.iter().map(move |step| STEP_TEXT.height(&step.text, width - 24.0).max(24))
-        };
-        let steps = if self.width < COLUMNS_MIN_WIDTH {
-            steps(self.width).sum()
-        } else {
-            steps(self.width / 4.0 - 18.0).fold(0, usize::max)
-        };
+        let columns = if self.width < COLUMNS_MIN_WIDTH { 1 } else { 4 };
+        let width = if columns == 1 { self.width } else { self.width / 4.0 - 18.0 };
+        let rows = verdict.steps.chunks(columns).map(|row| {
+            row.iter().map(|step| STEP_TEXT.height(&step.text, width - 24.0)).fold(24, usize::max)
+        });
+        let steps: usize = rows.sum();
         8 + steps + STEP_TEXT.height(&verdict.notes.join(" "), self.width)
     }
 

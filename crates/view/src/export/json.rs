@@ -1,7 +1,7 @@
 //! Exports a run as JSON.
 
 use locksim_analysis::{Run, explain};
-use locksim_model::{Event, EventKind, Trace};
+use locksim_model::{Event, EventKind, Generation, Trace};
 use locksim_params::Keyword;
 use serde_json::{Map, Value, json as value};
 
@@ -46,14 +46,18 @@ pub fn json(run: &Run, query: &str) -> String {
 /// Serializes an event, with its variant name as `kind` and its payload as `details`.
 fn event_json(trace: &Trace, event: &Event, text: Option<&String>) -> Value {
     let (kind, details) = name_and_details(&event.kind);
-    value!({
+    let mut json = value!({
         "at_us": event.at,
         "actor": actor_name(event.actor, &trace.setup),
         "attempt": event.attempt,
         "kind": kind,
         "details": details,
         "text": text,
-    })
+    });
+    if event.generation != Generation::FIRST {
+        json["generation"] = value!(event.generation);
+    }
+    json
 }
 
 /// Splits an event kind into its variant name and payload.

@@ -29,7 +29,7 @@ fn wording(assumption: Assumption) -> String {
         }
         Assumption::LaggingReplica => "the replica takes over before it has received A’s lock.",
         Assumption::ImmediatePromotion => {
-            "the failover is immediate. By default, Sentinel waits 30 s before it promotes a replica, so a shorter lease would have expired by then."
+            "the failover is immediate, as in a planned switchover with SENTINEL FAILOVER, which does not wait for the replica to catch up."
         }
         Assumption::AlignedTimers => {
             "the timers fire almost together. One that fires once the lock is free runs the job again."

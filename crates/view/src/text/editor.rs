@@ -1,8 +1,8 @@
 //! Text for the fault editor.
 
-use locksim_analysis::editor::{FaultTimes, available_faults};
+use locksim_analysis::editor::{FaultFields, FaultTimes, available_faults};
 use locksim_model::event::Node;
-use locksim_model::{Anchor, ClientId, Fault, Setup, Time};
+use locksim_model::{Anchor, ClientId, Extent, Fault, Setup, Time};
 
 use super::faults::{anchor_clause, fault_option_label};
 use super::phrases::format_duration;
@@ -28,6 +28,16 @@ pub fn fault_option_labels(target: Node, times: &FaultTimes) -> Vec<String> {
 /// fault starts at a fixed time instead, the label is "at" and the caller appends the time.
 pub fn anchor_label(anchor: Option<(ClientId, Anchor)>) -> String {
     anchor.map_or("at".into(), |(client, anchor)| anchor_clause(client, anchor))
+}
+
+/// Returns the words between a fault's start and its duration or amount, with their spaces.
+pub fn amount_prefix(fault: &FaultFields) -> &'static str {
+    match fault.extent {
+        Extent::For(_) if fault.kind.ends_process() => " and restarts after ",
+        Extent::For(_) => " for ",
+        Extent::By(_) => " by ",
+        Extent::Instant | Extent::Forever => "",
+    }
 }
 
 /// Describes the fault that clicking the diagram would add at time `at`.

@@ -68,10 +68,9 @@ pub(super) fn fault_noun(kind: FaultKind) -> &'static str {
         | FaultKind::RefusingOutage
         | FaultKind::DroppingOutage
         | FaultKind::StateLossOutage => "outage",
-        FaultKind::Crash
-        | FaultKind::ClockJump
+        FaultKind::Crash | FaultKind::Shutdown => "restart",
+        FaultKind::ClockJump
         | FaultKind::ClockRollback
-        | FaultKind::Shutdown
         | FaultKind::Revoke
         | FaultKind::ReleaseFailure => "fault",
     }
@@ -133,9 +132,14 @@ pub(super) fn fault_clause_with(fault: &Fault, setup: &Setup, service: &str) -> 
         Target::Server(_) => backend.into(),
         Target::Service => service.into(),
     };
+    let restart = if fault.restarts_client() {
+        format!(" and restarts {amount} later")
+    } else {
+        String::new()
+    };
     match fault.kind {
         FaultKind::Pause => format!("{subject} pauses{duration}"),
-        FaultKind::Crash => format!("{subject} crashes"),
+        FaultKind::Crash => format!("{subject} crashes{restart}"),
         FaultKind::Delay => format!("{subject} is delayed by {amount}"),
         FaultKind::MessageLoss => format!("{subject} never arrives"),
         FaultKind::Partition => {
@@ -164,7 +168,7 @@ pub(super) fn fault_clause_with(fault: &Fault, setup: &Setup, service: &str) -> 
         FaultKind::StateLossOutage => format!("{subject} restarts and is down{duration}"),
         FaultKind::ReleaseFailure => format!("{subject}’s releases fail{duration}"),
         FaultKind::Hang => format!("{subject}’s work hangs{duration}"),
-        FaultKind::Shutdown => format!("{subject} is shut down"),
+        FaultKind::Shutdown => format!("{subject} is shut down{restart}"),
         FaultKind::Revoke => format!("{subject}’s lock is revoked"),
     }
 }
@@ -201,15 +205,21 @@ pub fn fault_option_label(fault: &Fault) -> String {
         FaultKind::Shutdown => "is shut down".into(),
         FaultKind::Revoke => "has its lock revoked".into(),
     };
-    // The editor lists the permanent form of a fault as a separate option. The first entry in
-    // `extents` is the default form, so any other must be the permanent one.
-    let is_permanent = fault
+    // The editor lists each form of a fault as a separate option, and only the default form, which is
+    // the first entry in `extents`, has the plain label.
+    let is_default = fault
         .kind
         .rules()
         .extents
         .first()
-        .is_some_and(|default| !default.is_same_variant(fault.extent));
-    if is_permanent { label + " permanently" } else { label }
+        .is_some_and(|default| default.is_same_variant(fault.extent));
+    if is_default {
+        label
+    } else if fault.restarts_client() {
+        label + " temporarily"
+    } else {
+        label + " permanently"
+    }
 }
 
 /// Names the next message that a client sends or receives on `route`.

@@ -78,13 +78,17 @@ pub fn describe_lines(authors: &[ClientId]) -> String {
     }
 }
 
-/// Returns "Client A never acquires the lock". The verb is "regains" if one of `clients` held the
+/// Returns "Client A never acquires the lock". The verb is "regains" if `clients` held the
 /// lock earlier, or "uses" if the service granted it without the client knowing.
 pub fn never_acquires_clause(run: &Run, clients: &[ClientId]) -> String {
-    let has_held_lock = run
-        .attempts()
-        .any(|attempt| clients.contains(&attempt.id) && attempt.acquired_at.is_some());
-    let verb = if has_held_lock {
+    let has_held_lock = |client: &ClientId| {
+        run.attempts().any(|attempt| attempt.id == *client && attempt.acquired_at.is_some())
+    };
+    if clients.iter().any(has_held_lock) && !clients.iter().all(has_held_lock) {
+        return format!("Clients {} wait for the lock forever", join_clients(clients));
+    }
+
+    let verb = if clients.iter().any(has_held_lock) {
         "regain"
     } else if run.tenures.iter().any(|tenure| clients.contains(&tenure.client)) {
         "use"

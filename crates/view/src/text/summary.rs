@@ -2,6 +2,7 @@
 //! that a verdict can report.
 
 use locksim_analysis::Run;
+use locksim_analysis::assumption::Assumption;
 use locksim_analysis::sort::CompactSort as _;
 use locksim_model::{
     AbortPolicy, ClientId, Duration, Extent, Fault, OutageMode, ServiceKind, Setup, Start,
@@ -338,8 +339,15 @@ fn describe_implied_settings(run: &Resolved) -> String {
     if params.pause_meaning() == Some(PauseMeaning::Work) && work != params.pause {
         description += &format!(" A leader works for at least {}.", format_exact(work));
     }
+    // The same delay as a custom fault ends differently, because the holder then keeps renewing.
+    if params.renew != RenewalChoice::DuringWork
+        && Assumption::of_scenario(run) == Some(Assumption::RenewsUntilWrite)
+    {
+        description += " Client A stops renewing when it sends its write.";
+    }
     // A library's default wait can be the reason that a job runs twice.
-    if params.max_wait.is_none() && params.tries.is_none() && run.setup().jobs_wait() {
+    let is_default = params.tries.is_none() || run.setup().client_rules.keys().blocks_by_default;
+    if params.max_wait.is_none() && is_default && run.setup().jobs_wait() {
         description += " A job waits if the lock is held.";
     }
     if custom.lag != params.lag && (LAG.is_relevant)(params) {

@@ -5,7 +5,9 @@ use std::fmt::Write as _;
 
 use locksim_analysis::Run;
 use locksim_model::{ClientId, Time};
-use locksim_test_support::{mixed_setups, query_string, resolve_query, sample, sweep};
+use locksim_test_support::{
+    mixed_setups, query_string, resolve_query, restart_setups, sample, sweep,
+};
 use locksim_view::cards::{Cards, Emphasis, Flights, Phrase, ProcessState, Sheet, has_cards};
 use locksim_view::diagram::live::{LivePause, can_pause, stand_in};
 use locksim_view::diagram::{
@@ -23,6 +25,13 @@ fn runs() -> impl Iterator<Item = Run> {
     menu_runs().filter(|run| has_cards(run.setup())).chain(random)
 }
 
+fn runs_with_restarts() -> impl Iterator<Item = Run> {
+    let all = sample(restart_setups()).map(|params| params.resolve());
+    all.filter(|run| has_cards(run.setup()))
+        .take(sweep::input_count(1_000))
+        .map(|run| Run::of(&run))
+}
+
 fn cards_at(run: &Run, at: Time) -> Cards {
     Cards::at(run, at)
 }
@@ -34,7 +43,7 @@ fn keyframes(run: &Run) -> Vec<Playhead> {
 
 #[test]
 fn file_has_the_lines_that_the_diagram_draws_at_the_playhead() {
-    for run in runs().step_by(3) {
+    for run in runs().chain(runs_with_restarts()).step_by(3) {
         let diagram = draw(&run, &DrawOptions::new(1_080.0, Layout::Wide));
         let (lane, x) = (diagram.lanes.storage.data, |at| diagram.axis_left + diagram.axis.x(at));
         for at in
@@ -163,7 +172,8 @@ fn texts_fit_and_no_card_gains_or_loses_a_line() {
         })
     });
     let mut defects = BTreeMap::new();
-    for run in runs().chain(jumps.map(|query| Run::of(&resolve_query(&query)))) {
+    let jumps = jumps.map(|query| Run::of(&resolve_query(&query)));
+    for run in runs().chain(jumps).chain(runs_with_restarts()) {
         let (first, query) = (cards_at(&run, Time::ZERO), query_string(run.params()));
         for event in run.trace.events.iter().step_by(1 + run.trace.events.len() / 100) {
             let cards = cards_at(&run, event.at);
@@ -341,6 +351,23 @@ fn waiter_is_shown_as_paused_during_its_pause() {
     let run = Run::of(&resolve_query("scenario=custom&faults=pause:B:0.3:3"));
     let waiter = &cards_at(&run, Time::from_micros(1_000_000)).clients[1];
     assert_eq!((waiter.condition, waiter.status.text.as_str()), (ProcessState::Stalled, "paused"));
+}
+
+#[test]
+fn restarted_client_has_neither_the_copy_nor_the_lock_of_its_previous_process() {
+    let run = Run::of(&resolve_query("scenario=custom&faults=crash:A:0.3:2"));
+    let down = cards_at(&run, Time::from_micros(2_000_000));
+    assert_eq!(down.clients[0].condition, ProcessState::Stopped);
+
+    let back = cards_at(&run, Time::from_micros(3_000_000));
+    assert_eq!(back.clients[0].condition, ProcessState::Running);
+    let text = describe(&back);
+    assert!(text.contains("A’s old process holds it"), "{text}");
+    assert!(text.contains("A: has restarted | awaits its old lock\n"), "{text}");
+
+    let confirmed = Run::of(&resolve_query("scenario=custom&faults=crash:A:unlock:1"));
+    let text = describe(&cards_at(&confirmed, Time::NEVER));
+    assert!(text.contains("A: wrote its copy | its line is in the file"), "{text}");
 }
 
 #[test]

@@ -13,7 +13,7 @@ use locksim_model::search::Bounds;
 use locksim_model::{Duration, Extent, Fault, Time};
 use locksim_params::{Resolved, Value, ValueKind, faults, ranges};
 use locksim_view::course::FaultControls;
-use locksim_view::text::editor::{anchor_label, fault_option_labels, target_name};
+use locksim_view::text::editor::{amount_prefix, anchor_label, fault_option_labels, target_name};
 use overlay::Overlay;
 use search::Search;
 
@@ -154,11 +154,7 @@ fn FaultRow(editor: Editor, index: usize) -> impl IntoView {
         Some(_) | None => ranges::FAULT,
     };
     let duration = move || fault.get().and_then(|fault| fault.extent.amount());
-    let preposition = move || match fault.get().map(|fault| fault.extent) {
-        Some(Extent::For(_)) => " for ",
-        Some(Extent::By(_)) => " by ",
-        Some(Extent::Instant | Extent::Forever) | None => "",
-    };
+    let preposition = move || fault.get().as_ref().map_or("", amount_prefix);
 
     // A fault has no effect if its target has already finished.
     let no_effect_note = move || {

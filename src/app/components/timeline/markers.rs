@@ -1,7 +1,7 @@
 //! The buttons over the numbered markers, which show the sentences of their steps.
 
 use leptos::prelude::*;
-use locksim_analysis::explanation::Chain;
+use locksim_analysis::explanation::Episodes;
 use locksim_view::diagram::marker_targets;
 use web_sys::{KeyboardEvent, PointerEvent};
 
@@ -22,7 +22,7 @@ pub fn MarkerButtons(
     zoom: Memo<f64>,
 ) -> impl IntoView {
     let focused = StoredValue::new(None);
-    (1..=Chain::MAX_STEPS)
+    (1..=Episodes::MAX_STEPS)
         .map(|number| view! { <MarkerButton number zoom focused /> })
         .collect_view()
 }
@@ -30,7 +30,7 @@ pub fn MarkerButtons(
 /// Focuses the marker at a point of the viewport, if there is one. On a phone, the hit area of a
 /// handle can cover a marker, and the handle passes a tap on to it.
 pub fn focus_marker_at(x: f64, y: f64) {
-    for number in 1..=Chain::MAX_STEPS {
+    for number in 1..=Episodes::MAX_STEPS {
         let selector = format!(".marker-button:nth-of-type({number})");
         if let Some(area) = browser::bounds(&selector)
             && (area.left()..area.right()).contains(&x)

@@ -80,13 +80,29 @@ impl ChainBuilder<'_> {
         let stops_job = ending
             .as_ref()
             .is_some_and(|ending| holder.tenure.end.is_some_and(|end| end.event < ending.event));
-        let lock = if stops_job || streak.len() > 1 { lock } else { None };
+        let blocks_next = streak.get(1).is_some_and(|next| !run.is_job_started(next.period));
+        let lock = if stops_job || blocks_next { lock } else { None };
         let halt = if ending.is_none() && lock.is_none() { holder.halt() } else { None };
 
         Some(
             Chain::new([halt.or(disruption), lock, skip, ending], Some(index))
                 .with_job_start(&holder),
         )
+    }
+
+    /// Returns the chain for a missed job that no client starts. Its faults are complications.
+    pub fn unstarted_job_chain(&self, job: &ScheduledJob) -> Option<Chain> {
+        let run = self.run;
+        if run.is_job_started(job.period) {
+            return None;
+        }
+
+        // A client that is down skips nothing.
+        let event =
+            run.next_event(0, |event| event.kind == EventKind::PeriodBegan { period: job.period })?;
+        let skip = rival::skip(run, event, Missed::One, |period| period == job.period);
+        let missed = skip.unwrap_or(Step { event, kind: StepKind::JobMissed(job.period) });
+        Some(Chain::new([Some(missed)], None))
     }
 
     /// Returns the skip that stands for a whole streak of missed jobs.

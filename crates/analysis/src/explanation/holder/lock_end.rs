@@ -366,10 +366,17 @@ impl Holder<'_> {
         };
 
         let kind = stall.fault.kind;
-        let duration = if kind == Delay { stall.fault.duration() } else { stall.span.duration() };
+        let duration = if kind == Delay {
+            run.trace.causes.total_delay(stall.id)
+        } else {
+            stall.span.duration()
+        };
         // The lock is needed until the write arrives.
-        let arrival = self.sent_writes().find_map(|write| write.arrival);
-        let total = arrival.map(|event| run.trace.events[event].at.since(self.tenure.span.from));
+        let total = self.sent_writes().find_map(|write| {
+            let total = run.trace.events[write.arrival?].at.since(self.tenure.span.from);
+            // Another fault that delays the write is no part of the work.
+            Some(if kind == Delay { total } else { total.saturating_sub(write.delay) })
+        });
         let cause = match total {
             Some(total) if duration < lease && lease < total && stalls.next().is_none() => {
                 let could_renew =
@@ -409,7 +416,8 @@ impl Holder<'_> {
         Some((self.caused_by(Some(fault)), cause))
     }
 
-    fn sent_writes(&self) -> impl Iterator<Item = &SentWrite> {
+    /// Iterates over the writes that the holder sends.
+    pub fn sent_writes(&self) -> impl Iterator<Item = &SentWrite> {
         self.run.trace.causes.writes.iter().filter(|write| self.run.is_sent_in(write, self.attempt))
     }
 

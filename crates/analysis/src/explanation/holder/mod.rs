@@ -20,7 +20,7 @@ const LONG_WORK: Duration = Duration::from_secs(1);
 
 /// One tenure, with the faults that can have affected it.
 pub(super) struct Holder<'a> {
-    run: &'a Run,
+    pub run: &'a Run,
     pub client: ClientId,
     /// The index of `tenure` in [`Run::tenures`].
     pub index: usize,
@@ -30,7 +30,7 @@ pub(super) struct Holder<'a> {
     /// The index of the event that ends the tenure.
     end_event: Option<usize>,
     /// The faults that can affect the client before its tenure ends. Those without which the run ends
-    /// differently come first, and then the longest.
+    /// differently come first, then those that a client feels, and then the largest.
     faults: Vec<ObservedFault>,
     /// The inputs without which the run would end differently.
     causes: Vec<Cause>,
@@ -49,27 +49,27 @@ impl<'a> Holder<'a> {
         let tenure = &run.tenures[index];
         let client = tenure.client;
         let attempt = run
-            .attempts()
-            .find(|attempt| attempt.tenure == Some(index))
-            .unwrap_or_else(|| run.attempt_at(client, tenure.span.from));
+            .holder_attempt(index)
+            .or_else(|| {
+                // The client may have restarted since the request that the service grants.
+                let own = run.attempts().filter(|attempt| tenure.belongs_to(attempt.process()));
+                own.filter(|attempt| attempt.started_at <= tenure.span.from).last()
+            })
+            .unwrap_or(run.first_attempt(client));
 
         let mut faults = run.trace.causes.faults.clone();
         faults.retain(|fault| affects(fault, client, run));
         faults.compact_sort_by_key(|observed| {
             let is_partial = matches!(observed.fault.target, Target::Connection(_, Some(_)));
             let is_cause = causes.contains(&Cause::Fault(observed.fault));
-            (!is_cause, is_partial, std::cmp::Reverse(observed.fault.duration()))
+            let size = observed.fault.extent.amount();
+            (!is_cause, is_partial, !run.is_felt(observed), std::cmp::Reverse(size))
         });
         let end_event = tenure.end.map(|end| end.event);
         // A fault at the very time of the end can still come after it.
         faults.retain(|fault| end_event.is_none_or(|end| fault.event <= end));
 
         Holder { run, client, index, tenure, attempt, end_event, faults, causes: causes.to_vec() }
-    }
-
-    /// Returns whether the holder was still acting on its lock when a fault began.
-    pub fn is_disrupted(&self) -> bool {
-        self.threat().is_some()
     }
 
     /// Explains why the lock ended or, if the holder kept it for as long as it wanted, why it
@@ -146,14 +146,21 @@ impl<'a> Holder<'a> {
             })
     }
 
-    /// Returns the step for the crash, shutdown or permanent hang that ends the holder's attempt.
-    pub fn halt(&self) -> Option<Step> {
-        self.caused_by(self.run.trace.causes.faults.iter().find(|observed| {
-            [FaultKind::Crash, FaultKind::Shutdown, FaultKind::Hang].contains(&observed.fault.kind)
-                && observed.span.to == NEVER
-                && std::ptr::eq(self.run.attempt_of(observed.event), self.attempt)
+    /// Returns the crash, shutdown or permanent hang that ends the holder's attempt.
+    pub fn halting_fault(&self) -> Option<&'a ObservedFault> {
+        self.run.trace.causes.faults.iter().find(|observed| {
+            let kind = observed.fault.kind;
+            let is_final =
+                kind.ends_process() || (kind == FaultKind::Hang && observed.span.to == NEVER);
+            is_final
+                && self.attempt.includes(&self.run.trace.events[observed.event])
                 && observed.span.from <= self.attempt.hold_ended_at
-        }))
+        })
+    }
+
+    /// Returns the step for the [halting fault](Self::halting_fault).
+    pub fn halt(&self) -> Option<Step> {
+        self.caused_by(self.halting_fault())
     }
 
     /// Returns the step for a release that gets through after a fault of the given kind.
@@ -166,7 +173,10 @@ impl<'a> Holder<'a> {
 
     /// Returns whether a later attempt of the holder continues the same tenure.
     pub fn is_reused(&self) -> bool {
-        self.run.attempts().filter(|attempt| attempt.tenure == Some(self.index)).count() > 1
+        let is_reuse = |attempt: &&ClientAttempt| {
+            (attempt.tenure, attempt.generation) == (Some(self.index), self.attempt.generation)
+        };
+        self.run.attempts().filter(is_reuse).count() > 1
     }
 
     /// Returns the step in which the holder starts its job.
@@ -221,10 +231,11 @@ impl<'a> Holder<'a> {
     }
 
     /// Returns the crash or shutdown of the holder, if that happens before its tenure ends.
-    fn exit(&self) -> Option<&ObservedFault> {
-        self.faults
-            .iter()
-            .find(|observed| [FaultKind::Crash, FaultKind::Shutdown].contains(&observed.fault.kind))
+    pub fn exit(&self) -> Option<&ObservedFault> {
+        self.faults.iter().find(|observed| {
+            observed.fault.kind.ends_process()
+                && self.attempt.includes(&self.run.trace.events[observed.event])
+        })
     }
 
     /// Returns the fault that makes the holder's release fail in its own process.
@@ -236,7 +247,7 @@ impl<'a> Holder<'a> {
 
     /// Returns the first of [`Self::faults`] that is in effect during the holder's work. It is what a
     /// surviving lock is said to withstand, and never the cause of anything.
-    fn threat(&self) -> Option<&ObservedFault> {
+    pub fn threat(&self) -> Option<&ObservedFault> {
         let span = self.tenure.span;
         self.faults.iter().find(|observed| {
             // A clock that was wrong before the grant matters only if clients compare clocks.
@@ -264,7 +275,9 @@ impl<'a> Holder<'a> {
             EventKind::WriteSent { .. } => Some(Progress::Wrote),
             _ => None,
         });
-        let progress = progress.unwrap_or(Progress::Requested);
+        let has_exited = self.exit().is_some_and(|exit| exit.event < fault.event);
+        let progress =
+            if has_exited { Progress::Exited } else { progress.unwrap_or(Progress::Requested) };
 
         let long_work =
             if stops_renewals && fault.is_outage() { self.long_work_duration() } else { None };

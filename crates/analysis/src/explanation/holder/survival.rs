@@ -4,7 +4,7 @@ use locksim_model::activity::Activity;
 use locksim_model::causes::ObservedFault;
 use locksim_model::event::MessageTopic;
 use locksim_model::protocol::Protocol;
-use locksim_model::{EventKind, FaultKind, RenewalPolicy, Target, Time};
+use locksim_model::{EventKind, FaultKind, Interval, RenewalPolicy, Target, Time};
 
 use super::{Fate, Holder};
 use crate::explanation::step::{Leeway, Protection, Step, StepKind};
@@ -12,10 +12,14 @@ use crate::run::NEVER;
 
 impl Holder<'_> {
     /// Explains why the lock survives its [threat](Self::threat).
-    pub fn survival(&self) -> Fate {
+    pub(super) fn survival(&self) -> Fate {
+        self.survival_of(self.survived_fault())
+    }
+
+    /// Explains why the lock survives `fault`.
+    pub fn survival_of(&self, fault: Option<&ObservedFault>) -> Fate {
         let run = self.run;
         let is_stuck = self.is_stuck();
-        let fault = self.survived_fault();
         let mut disruption = match fault {
             Some(fault) => Some(self.disruption(fault, self.stops_renewals(fault))),
             None if is_stuck => None,
@@ -69,7 +73,10 @@ impl Holder<'_> {
         let halt = last_fault.map(|id| self.fault(id)).or(self.exit()).or(self.leak());
         let threat = self.threat();
         if !self.is_stuck() {
-            return threat;
+            return self
+                .exit()
+                .filter(|exit| exit.span.from == self.attempt.hold_ended_at)
+                .or(threat);
         }
 
         // That a lock withstands a change of a clock does not explain why it never ends.
@@ -77,7 +84,7 @@ impl Holder<'_> {
     }
 
     /// Returns what preserves the lock despite `fault`, and the event from `start` on that shows it.
-    fn protection(
+    pub fn protection(
         &self,
         fault: Option<&ObservedFault>,
         start: usize,
@@ -232,8 +239,22 @@ impl Holder<'_> {
         }
     }
 
+    /// Returns why a change of a clock that can end leases does not end this one.
+    fn clock_protection(&self, change: &ObservedFault) -> Protection {
+        let Some(client) = change.fault.target.client() else { return Protection::SmallClockError };
+        let span = self.tenure.span;
+        let span = Interval { from: span.from.max(change.span.from), ..span };
+        match (client == self.client, change.fault.kind) {
+            (true, FaultKind::ClockJump) => Protection::OwnClock,
+            (true, _) => Protection::SmallClockError,
+            (false, FaultKind::ClockRollback) => Protection::SlowContender,
+            _ if self.run.waits(client, span).next().is_none() => Protection::IdleContender(client),
+            _ => Protection::SmallClockError,
+        }
+    }
+
     /// Returns the property of the service that makes a clock change or a server failure harmless.
-    fn immunity(&self, observed: &ObservedFault) -> Option<Protection> {
+    pub fn immunity(&self, observed: &ObservedFault) -> Option<Protection> {
         let setup = self.run.setup();
         let profile = setup.profile();
         let target = observed.fault.target;
@@ -253,7 +274,7 @@ impl Holder<'_> {
             }
             _ if observed.fault.kind.is_clock_change() => {
                 Some(match (times_lease, is_server_clock) {
-                    (true, _) if is_adjustable => Protection::SmallClockError,
+                    (true, _) if is_adjustable => self.clock_protection(observed),
                     (false, false) if profile.expires() => Protection::ServiceClock,
                     _ => Protection::OtherClock,
                 })

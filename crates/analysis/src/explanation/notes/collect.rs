@@ -7,36 +7,36 @@ use locksim_model::event::{AbortReason, LockEndReason, Period};
 use locksim_model::protocol::{Protocol, RenewMode};
 use locksim_model::{
     ClientId, Duration, EventKind, Extent, Fault, FaultKind, Outcome, OutcomeClass, Property,
-    RunEndReason, StorageCheckKind, Target,
+    RunEndReason, StorageCheckKind,
 };
 use locksim_params::library::LibraryId;
-use locksim_params::{RenewalChoice, Resolved, schema};
+use locksim_params::{Key, RenewalChoice, Resolved, schema};
 
 use super::{DowntimeNote, Note, RetryOutcome, StepdownEffect};
 use crate::assumption::Assumption;
 use crate::diagnosis::{Cause, DiagnosedViolation, is_violated, rerun_without};
-use crate::explanation::chain::{Chain, ChainBuilder};
+use crate::explanation::chain::ChainBuilder;
 use crate::explanation::downtime::is_significant;
 use crate::explanation::ending::{unguarded_write, unread_writes};
+use crate::explanation::episode::Episodes;
 use crate::explanation::headline::Headline;
-use crate::explanation::holder::affects;
 use crate::explanation::step::{Ending, Protection, StepKind};
 use crate::run::{AcceptedWrite, ClientAttempt, NEVER, Run};
 
 /// Returns all notes on a run, in the order in which they are shown. Some of them repeat the chain or each other.
 pub(in crate::explanation) fn collect(
     builder: &ChainBuilder,
-    chain: &Chain,
+    episodes: &Episodes,
     headline: &Headline,
 ) -> Vec<Note> {
     let run = builder.run;
-    let mut notes = Notes { run, builder, chain, list: Vec::new() };
+    let mut notes = Notes { run, builder, episodes, list: Vec::new() };
 
     notes.add_unchecked_requests();
     if let Some(denial) = run.trace.causes.ignored_denials.first() {
         notes.list.push(Note::IgnoredDenial(denial.client));
     }
-    notes.add_findings(headline);
+    notes.add_findings();
 
     notes.add_storage_results(headline);
     if run.trace.outcome.lost_updates > 0 && fenced_reads_protect(&run.resolved, builder.budget) {
@@ -44,22 +44,14 @@ pub(in crate::explanation) fn collect(
     }
     notes.add_lock_behavior();
 
-    notes.add_downtime(headline);
-    if let Headline::NoProgress(_) = headline {
-        let second = run
-            .attempts()
-            .filter(|attempt| attempt.tenure > Some(0))
-            .min_by_key(|attempt| attempt.tenure);
-        if let Some(leader) = second {
-            notes.list.push(Note::LeaderChanges(leader.id));
-        }
+    notes.add_downtime();
+    let harmless = builder.harmless_faults(episodes);
+    if !harmless.is_empty() {
+        notes.list.push(Note::HarmlessFaults(harmless));
     }
 
-    if builder.diagnosis.class == OutcomeClass::Safe {
-        notes.add_idle_fault();
-        if run.setup().profile().is_pooled() {
-            notes.list.push(Note::LuckyPool);
-        }
+    if builder.diagnosis.class == OutcomeClass::Safe && run.setup().profile().is_pooled() {
+        notes.list.push(Note::LuckyPool);
     }
     if run.trace.outcome.ending == RunEndReason::Truncated {
         notes.list.push(Note::Truncated);
@@ -82,8 +74,7 @@ pub(in crate::explanation) fn collect(
 struct Notes<'a> {
     run: &'a Run,
     builder: &'a ChainBuilder<'a>,
-    chain: &'a Chain,
-
+    episodes: &'a Episodes,
     list: Vec<Note>,
 }
 
@@ -100,16 +91,12 @@ impl Notes<'_> {
     }
 
     /// Adds the causes and details of what the headline reports, and then the other violations.
-    fn add_findings(&mut self, headline: &Headline) {
+    fn add_findings(&mut self) {
         let builder = self.builder;
         let decisive = builder.diagnosis.decisive_violation();
         if let Some(violation) = decisive {
             self.add_causes(violation);
             self.add_details(violation);
-        }
-        if let Headline::UpdatesMissing { missing, .. } = headline {
-            let faults = missing.iter().filter_map(|&client| last_obstacle(self.run, client));
-            self.list.push(Note::Causes(faults.map(Cause::Fault).collect()));
         }
 
         for violation in
@@ -129,7 +116,7 @@ impl Notes<'_> {
         if let Some(job) = job_missed_in_lock_delay(run) {
             self.list.push(Note::MissedInLockDelay(job));
         }
-        if let Some(index) = self.chain.tenure {
+        if let Some(index) = self.episodes.worst.tenure {
             let holder = self.builder.holder(index);
             if holder.is_reused() {
                 self.list.push(Note::ReusesLock(holder.client));
@@ -151,9 +138,8 @@ impl Notes<'_> {
             .conditions
             .iter()
             .filter(|condition| is_notable(run, violation.property, condition));
-        let all = violation.causes.iter().chain(conditions).copied();
-        let (masked, causes) = all.partition(|cause| self.is_masked(*cause, violation));
-        self.list.extend([Note::Causes(causes), Note::MaskedFaults(masked)]);
+        let causes: Vec<Cause> = violation.causes.iter().chain(conditions).copied().collect();
+        self.list.push(Note::Settings(self.needed_settings(&causes)));
         // Missed jobs have a note of their own for this.
         let is_failure = self.builder.diagnosis.class.is_violation()
             && violation.property != Property::MissedJob;
@@ -188,12 +174,15 @@ impl Notes<'_> {
         Some(Note::LongWorkAlone { property, waiter })
     }
 
-    /// Returns whether `cause` is a fault that never took effect, but would without the other causes.
-    fn is_masked(&self, cause: Cause, violation: &DiagnosedViolation) -> bool {
-        let is_one_of_several = |causes: &[Cause]| causes.len() > 1 && causes.contains(&cause);
-        cause.is_fault()
-            && (is_one_of_several(&violation.causes) || is_one_of_several(&violation.conditions))
-            && self.builder.faults.iter().all(|observed| Cause::Fault(observed.fault) != cause)
+    /// Returns the settings among `causes` that do more than move the run under its faults.
+    fn needed_settings(&self, causes: &[Cause]) -> Vec<&'static Key> {
+        let setting = |cause: &Cause| match *cause {
+            Cause::Setting(key) if self.builder.is_needed(*cause, &self.episodes.worst) => {
+                Some(key)
+            }
+            _ => None,
+        };
+        causes.iter().filter_map(setting).collect()
     }
 
     /// Adds what the chain leaves out about the violation that it explains.
@@ -213,7 +202,7 @@ impl Notes<'_> {
             Property::Stepdown if !outcome.is_unsafe() => {
                 self.list.push(Note::Stepdown(stepdown_effect(run, self.builder.budget)))
             }
-            Property::Stuck if has_no_candidates(run) => self.list.push(Note::NoCandidates),
+            Property::Stuck => self.list.extend(self.lack_of_clients()),
             _ => {}
         }
     }
@@ -238,8 +227,6 @@ impl Notes<'_> {
     fn add_violation(&mut self, violation: &DiagnosedViolation) {
         let run = self.run;
         let property = violation.property;
-        let (masked, causes) =
-            violation.causes.iter().partition(|cause| self.is_masked(**cause, violation));
         let last_step = self.builder.work_overlap().and_then(|(_, step)| step);
         let until = match last_step.map(|step| step.kind) {
             Some(StepKind::Ending(client, Ending::KeepsWorking { until: Some(reason), .. }))
@@ -250,15 +237,13 @@ impl Notes<'_> {
             _ => None,
         };
 
-        let mut headline = Headline::of_violation(run, violation);
+        let mut headline = Headline::of_violation(run, violation, self.episodes);
         // The note names the causes of this violation, which do not explain another client's late write.
         if let Headline::GivesUp { late_writer, .. } = &mut headline {
             *late_writer = None;
         }
-        self.list.extend([
-            Note::Violation { property, headline, causes, until },
-            Note::MaskedFaults(masked),
-        ]);
+        let settings = self.needed_settings(&violation.causes);
+        self.list.push(Note::Violation { property, headline, settings, until });
 
         if property == Property::LateWrite {
             self.list.extend(spared_waiter(run, self.builder.budget));
@@ -268,10 +253,27 @@ impl Notes<'_> {
         }
     }
 
+    /// Returns the note that every client has stepped down for good or exited, if that is so.
+    fn lack_of_clients(&self) -> Option<Note> {
+        let run = self.run;
+        let mut remaining = (run.setup().client_ids().map(|id| run.attempt_at(id, NEVER)))
+            .filter(|attempt| attempt.exited_at().is_none())
+            .peekable();
+        if remaining.peek().is_none() {
+            let is_news = run.is_recurring() && self.run.has_several_faults();
+            return if is_news { Some(Note::NoClients) } else { None };
+        }
+
+        let has_stepped_down = |attempt: &ClientAttempt| {
+            matches!(attempt.aborted, Some((_, AbortReason::SteppedDown)))
+        };
+        if remaining.all(has_stepped_down) { Some(Note::NoCandidates) } else { None }
+    }
+
     /// Returns why no client will ever make progress, if that is so.
     fn deadlock(&self) -> Option<Note> {
-        if has_no_candidates(self.run) {
-            return Some(Note::NoCandidates);
+        if let Some(note) = self.lack_of_clients() {
+            return Some(note);
         }
         let last = self.builder.holder(self.run.tenures.len().checked_sub(1)?);
         if let Some(StepKind::LockStuck(client, why)) = last.fate().lock.map(|step| step.kind) {
@@ -303,7 +305,7 @@ impl Notes<'_> {
         if !matches!(headline, Headline::DataSafe(_)) {
             return;
         }
-        let failed = self.chain.steps.iter().find_map(|step| match step.kind {
+        let failed = self.episodes.worst.steps.iter().find_map(|step| match step.kind {
             StepKind::Ending(client, Ending::Rejection(..) | Ending::Abort { .. }) => Some(client),
             _ => None,
         });
@@ -361,48 +363,32 @@ impl Notes<'_> {
         hang.fault.target.client().map(Note::NeverResumes)
     }
 
-    fn add_downtime(&mut self, headline: &Headline) {
+    fn add_downtime(&mut self) {
         let Some(downtime) = self.builder.downtime else { return };
+        let is_told = self
+            .episodes
+            .iter()
+            .any(|chain| chain.tenure == downtime.last_tenure && chain.faults().next().is_some());
+        if !is_told && !self.run.workload().is_leader() && self.run.has_several_faults() {
+            return;
+        }
+
+        let takes_much = |fault: ObservedFault| {
+            let activities = (self.run.setup().client_ids())
+                .flat_map(|client| self.run.trace.causes.activities_in(client, downtime.span));
+            let mut own = activities.filter(|activity| activity.fault == Some(fault.id));
+            own.any(|activity| activity.span.duration() > downtime.span.duration() / 4)
+        };
         // Beside a violation of safety, it does not matter what makes a failover slow.
         let is_unsafe = self.run.trace.outcome.is_unsafe();
-        let faults: Vec<Cause> = downtime.faults.iter().copied().map(Cause::Fault).collect();
-        if let Headline::NoLeader(_) | Headline::LateCandidate(..) | Headline::NoProgress(_) =
-            headline
-        {
-            self.list.push(Note::Causes(faults.clone()));
-        }
         self.list.push(Note::Downtime(DowntimeNote {
             tenure: downtime.last_tenure,
             is_without_leader: self.run.workload().is_leader(),
             late_candidate: downtime.late_candidate,
             duration: Some(downtime.span.duration()),
-            faults,
             causes: if is_unsafe { Vec::new() } else { downtime.causes.clone() },
-            is_partial: false,
+            is_partial: self.episodes.worst.faults().any(takes_much),
         }));
-    }
-
-    /// Says why the first fault of a safe run is harmless, if it has missed every holder.
-    fn add_idle_fault(&mut self) {
-        // A lock from an old primary is no tenure, because the service does not know of it.
-        let affects_stranded_holder = |observed: &ObservedFault| {
-            self.run.attempts().filter(|attempt| attempt.tenure.is_none()).any(|attempt| {
-                affects(observed, attempt.id, self.run)
-                    && attempt
-                        .acquired_at
-                        .is_some_and(|from| observed.overlaps(from, attempt.hold_ended_at))
-            })
-        };
-        let misses_holders = |observed: &&ObservedFault| {
-            observed.fault.kind != FaultKind::ReleaseFailure
-                && !affects_stranded_holder(observed)
-                && self.run.tenures.iter().all(|tenure| {
-                    !affects(observed, tenure.client, self.run)
-                        || !observed.overlaps(tenure.span.from, tenure.span.to)
-                })
-        };
-        let fault = self.builder.faults.iter().find(misses_holders);
-        self.list.extend(fault.copied().map(Note::MissesHolders));
     }
 }
 
@@ -410,7 +396,7 @@ impl Notes<'_> {
 /// lease, for example.
 fn is_notable(run: &Run, property: Property, condition: &Cause) -> bool {
     match *condition {
-        Cause::Fault(fault) => !matches!(fault.target, Target::Connection(_, Some(_))),
+        Cause::Fault(_) => false,
         Cause::Setting(key) if key == &schema::RENEW => matches!(
             run.resolved.to_custom().params().renew,
             RenewalChoice::Off | RenewalChoice::DuringWork
@@ -467,18 +453,6 @@ fn job_missed_in_lock_delay(run: &Run) -> Option<Period> {
     Some(job)
 }
 
-/// Returns the shutdown of `client`, or else the last fault that stops it or holds it up.
-fn last_obstacle(run: &Run, client: ClientId) -> Option<Fault> {
-    let causes = &run.trace.causes;
-    let is_shutdown = |observed: &&ObservedFault| {
-        (observed.fault.kind, observed.fault.target)
-            == (FaultKind::Shutdown, Target::Client(client))
-    };
-    let last =
-        || causes.activities[client.index()].iter().rev().find_map(|own| Some(&causes[own.fault?]));
-    causes.faults.iter().find(is_shutdown).or_else(last).map(|observed| observed.fault)
-}
-
 fn retry_outcome(run: &Run, client: ClientId) -> RetryOutcome {
     let aborted = run.first_attempt(client).aborted.map(|(_, reason)| reason);
     match run.attempts().filter(|attempt| attempt.id == client).count() {
@@ -531,14 +505,4 @@ fn stepdown_effect(run: &Run, budget: &StepBudget) -> StepdownEffect {
     } else {
         StepdownEffect::Unnecessary
     }
-}
-
-fn has_no_candidates(run: &Run) -> bool {
-    let last_attempts = || run.setup().client_ids().map(|id| run.attempt_at(id, NEVER));
-    let has_exited =
-        |attempt: &ClientAttempt| attempt.crashed_at.or(attempt.shut_down_at).is_some();
-    let has_stepped_down =
-        |attempt: &ClientAttempt| matches!(attempt.aborted, Some((_, AbortReason::SteppedDown)));
-    last_attempts().all(|attempt| has_stepped_down(attempt) || has_exited(attempt))
-        && !last_attempts().all(has_exited)
 }

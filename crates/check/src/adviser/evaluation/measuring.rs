@@ -35,7 +35,10 @@ impl Evaluation {
             Ok(measurement) => self.measurements.push((requirement, measurement)),
             Err(reason) => {
                 self.skipped.push((requirement, reason));
-                if !reason.is_about_deployment() {
+                if (requirement, reason) == (Requirement::Work, UncheckedReason::UnknownLimit) {
+                    // The other limits depend on the stated work, even if its own limit is unknown.
+                    self.required.waived = self.required.waived.with([requirement]);
+                } else if !reason.is_about_deployment() {
                     self.required = self.required.waiving(requirement);
                 }
             }

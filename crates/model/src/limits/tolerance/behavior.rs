@@ -28,7 +28,9 @@ impl StepKind {
         match event {
             ScheduledEvent::FaultEnds(..) => Some(StepKind::FaultEnds),
             ScheduledEvent::Reconnects(A) => Some(StepKind::Reconnects),
-            ScheduledEvent::LeaseCheck(_, A) => Some(StepKind::LeaseCheck),
+            ScheduledEvent::LeaseCheck(_, process) if process.client == A => {
+                Some(StepKind::LeaseCheck)
+            }
             ScheduledEvent::ClientTimer(A, timer) => Some(StepKind::Timer(discriminant(timer))),
             ScheduledEvent::MessageArrives(envelope)
                 if envelope.from == holder || envelope.to == holder =>

@@ -9,7 +9,7 @@ use crate::event::{EventKind, SkipReason};
 use crate::event_queue::Timer;
 use crate::fact::{AbandonReason, Fact};
 use crate::message::{Message, Reply, Request};
-use crate::node::{ClientId, LockValue, Node, ServerId};
+use crate::node::{LockValue, Node, ProcessId, ServerId};
 use crate::protocol::options::{LockEvent, LockOptions, RenewalDeadline, resend_interval};
 use crate::time::{Duration, Time};
 
@@ -29,10 +29,10 @@ enum ConnectionState {
     Closing,
 }
 
-/// One client's state in the connection protocol.
+/// The state of one process in the connection protocol.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct ConnectionLock {
-    pub id: ClientId,
+    pub process: ProcessId,
     pub options: LockOptions,
     state: ConnectionState,
     /// Whether the client periodically checks that it still holds the lock.
@@ -62,9 +62,9 @@ counters!(ConnectionLock {
 
 impl ConnectionLock {
     /// Creates a client that has not requested the lock yet.
-    pub fn new(id: ClientId, options: LockOptions) -> ConnectionLock {
+    pub fn new(process: ProcessId, options: LockOptions) -> ConnectionLock {
         ConnectionLock {
-            id,
+            process,
             options,
             state: ConnectionState::Closed,
             verifies_periodically: options.renews,
@@ -80,7 +80,7 @@ impl ConnectionLock {
 
     /// Connects and requests the lock.
     pub fn acquire(&mut self, context: &mut Context) {
-        context.emit(Node::Client(self.id), EventKind::LockRequested);
+        context.emit(Node::Client(self.process.client), EventKind::LockRequested);
         self.connected_at = context.now;
         self.enter_state(ConnectionState::Locking, context.now);
         self.send(context);
@@ -130,11 +130,12 @@ impl ConnectionLock {
     /// Handles a timer.
     pub fn on_timer(&mut self, timer: Timer, context: &mut Context) -> Option<LockEvent> {
         if timer == Timer::RenewDeadline && self.deadline.has_passed(context.now) {
-            context.report(Fact::RenewalAbandoned(self.id, AbandonReason::Deadline));
+            context.report(Fact::RenewalAbandoned(self.process.client, AbandonReason::Deadline));
             self.enter_state(ConnectionState::Lost, context.now);
             return Some(LockEvent::Lost { assumed: true });
         }
-        self.send_at.take_if(|at| timer == Timer::Renew && *at <= context.now)?;
+        let send_timer = self.send_timer();
+        self.send_at.take_if(|at| timer == send_timer && *at <= context.now)?;
         if self.state == ConnectionState::Locking && !self.options.is_blocking {
             return Some(LockEvent::TryLockFailed(SkipReason::ServiceUnavailable));
         }
@@ -213,7 +214,7 @@ impl ConnectionLock {
             ConnectionState::Holding => {
                 backoff = Duration::ZERO;
                 self.pending_check_started_at.get_or_insert(context.now);
-                self.deadline.start(self.id, &self.options, context);
+                self.deadline.start(self.process.client, &self.options, context);
                 Request::Renew(LockValue::default())
             }
             ConnectionState::Unlocking => Request::Release(LockValue::default()),
@@ -222,11 +223,15 @@ impl ConnectionLock {
         self.is_refused = false;
         self.send_after(resend_interval(self.options.max_latency).max(backoff), context);
         let message = Message::Request { request, sent_at: self.connected_at };
-        context.send(Node::Client(self.id), Node::Server(ServerId::FIRST), message);
+        context.send_from(self.process, Node::Server(ServerId::FIRST), message);
     }
 
     fn send_after(&mut self, delay: Duration, context: &mut Context) {
         self.send_at = Some(context.now + delay);
-        context.set_timer(self.id, context.now + delay, Timer::Renew);
+        context.set_timer(self.process.client, context.now + delay, self.send_timer());
+    }
+
+    fn send_timer(&self) -> Timer {
+        if self.state == ConnectionState::Closing { Timer::RetryClose } else { Timer::Renew }
     }
 }

@@ -8,18 +8,23 @@ use crate::event::{EventKind, LockEndReason, Write};
 use crate::event_queue::ScheduledEvent;
 use crate::fact::Fact;
 use crate::message::{Message, Reply, Request};
-use crate::node::{ClientId, Node, ServerId};
+use crate::node::{ClientId, ProcessId, ServerId};
 use crate::protocol::rules::ConnectionRules;
 use crate::protocol::sessions::server::SERVICE_NODE;
 use crate::time::{Duration, Time};
 
-/// The server's state for one client.
+/// The server's state for one process.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 struct Peer {
-    /// When the client opened its latest connection.
+    /// When the process opened its latest connection.
     connected_at: Option<Time>,
-    /// Whether the client acquired the lock on that connection and has not unlocked it.
+    /// Whether the process acquired the lock on that connection and has not unlocked it.
     has_locked: bool,
+}
+
+/// The server's state for the host of a client, which its processes share.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
+struct Host {
     /// When TCP keepalive times out, if the client is partitioned.
     keepalive_deadline: Option<Time>,
     /// The number of former primaries that still serve this client because of a split brain.
@@ -32,12 +37,14 @@ pub struct ConnectionService {
     rules: ConnectionRules,
     /// Whether clients queue for the lock. Otherwise, they call `pg_try_advisory_lock`.
     has_queue: bool,
+    /// The peers by [`ProcessId::index`]. The list grows when a restarted client connects.
     peers: Vec<Peer>,
-    /// The client that acquired the lock last, or `None` if the lock is free.
-    holder: Option<ClientId>,
+    hosts: [Host; ClientId::MAX],
+    /// The process that acquired the lock last, or `None` if the lock is free.
+    holder: Option<ProcessId>,
     /// The number of unlocks needed to free the lock. It exceeds 1 only with a pool.
     lock_count: u32,
-    queue: Vec<ClientId>,
+    queue: Vec<ProcessId>,
 }
 
 impl ConnectionService {
@@ -47,6 +54,7 @@ impl ConnectionService {
             rules,
             has_queue,
             peers: vec![Peer::default(); ClientId::MAX],
+            hosts: [Host::default(); ClientId::MAX],
             holder: None,
             lock_count: 0,
             queue: Vec::new(),
@@ -56,27 +64,31 @@ impl ConnectionService {
     /// Handles a request on the connection that the client opened at `opened_at`.
     pub fn handle_request(
         &mut self,
-        client: ClientId,
+        process: ProcessId,
         request: Request,
         opened_at: Time,
         context: &mut Context,
     ) {
-        let peer = &mut self.peers[client.index()];
+        if self.peers.len() <= process.index() {
+            self.peers.resize(process.index() + 1, Peer::default());
+        }
+        let is_on_old_primary = self.is_on_old_primary(process.client);
+        let peer = &mut self.peers[process.index()];
         let is_new = peer.connected_at.replace(opened_at) != Some(opened_at);
         // No other client can reach the old primary, so this client always holds the lock there.
-        let is_holder = peer.has_locked || peer.old_primaries > 0;
+        let is_holder = peer.has_locked || is_on_old_primary;
         let reply = match request {
             Request::Acquire(_) if is_holder => Reply::Granted(None),
-            Request::Acquire(_) if is_new => return self.lock(client, context),
-            Request::Acquire(_) if self.is_queued(client) => return,
+            Request::Acquire(_) if is_new => return self.lock(process, context),
+            Request::Acquire(_) if self.is_queued(process) => return,
             Request::Renew(_) if is_holder => Reply::Renewed { is_holder },
             Request::Acquire(_) | Request::Renew(_) => Reply::Lost,
             Request::Release(_) => {
-                self.unlock(client, context);
+                self.unlock(process, context);
                 Reply::Released
             }
             Request::Close => {
-                self.disconnect(client, context);
+                self.disconnect(process, context);
                 Reply::Released
             }
             Request::Claim(..)
@@ -87,36 +99,37 @@ impl ConnectionService {
                 return;
             }
         };
-        self.reply(client, reply, context);
+        self.reply(process, reply, context);
     }
 
     /// Starts the keepalive timer when a client is partitioned, and cancels it when the partition
-    /// heals.
+    /// heals. One timer serves all processes of the client.
     pub fn on_connectivity_change(&mut self, client: ClientId, context: &mut Context) {
-        let deadline = &mut self.peers[client.index()].keepalive_deadline;
+        let deadline = &mut self.hosts[client.index()].keepalive_deadline;
+        let timer = ScheduledEvent::LeaseCheck(ServerId::FIRST, ProcessId::first(client));
         if !context.network.is_partitioned(client, ServerId::FIRST) {
             *deadline = None;
-            context
-                .event_queue
-                .cancel(|event| *event == ScheduledEvent::LeaseCheck(ServerId::FIRST, client));
+            context.event_queue.cancel(|event| *event == timer);
         } else if deadline.is_none() {
             let at = *deadline.insert(context.now + self.rules.keepalive);
-            context.schedule_lease_check(ServerId::FIRST, client, at);
+            context.event_queue.schedule(at, timer);
         }
     }
 
-    /// Closes a client's connection if keepalive has timed out.
+    /// Closes a client's connections if keepalive has timed out.
     pub fn check_keepalive(&mut self, client: ClientId, context: &mut Context) {
-        if self.peers[client.index()].keepalive_deadline.is_some_and(|at| at <= context.now) {
+        if self.hosts[client.index()].keepalive_deadline.is_some_and(|at| at <= context.now) {
             context.faults.record_activity(context.now);
             context.faults.extend_horizon(context.now);
-            if self.holder == Some(client)
-                && let Some(effect) = context.network.obstacle(client, ServerId::FIRST)
-                && !self.rules.is_pooled
-            {
-                context.report(Fact::KeepaliveTimedOut(effect));
+            for process in context.process(client).with_predecessors() {
+                if self.holder == Some(process)
+                    && let Some(effect) = context.network.obstacle(client, ServerId::FIRST)
+                    && !self.rules.is_pooled
+                {
+                    context.report(Fact::KeepaliveTimedOut(effect));
+                }
+                self.disconnect(process, context);
             }
-            self.disconnect(client, context);
         }
     }
 
@@ -125,16 +138,18 @@ impl ConnectionService {
         if self.rules.is_pooled {
             return None;
         }
-        self.peers[self.holder?.index()].keepalive_deadline
+        self.hosts[self.holder?.client.index()].keepalive_deadline
     }
 
-    /// Terminates a client's session. A waiter's query fails, but a holder is not notified.
+    /// Terminates a client's sessions. A waiter's query fails, but a holder is not notified.
     pub fn terminate(&mut self, client: ClientId, reason: LockEndReason, context: &mut Context) {
-        if self.dequeue(client, reason, context) {
-            self.reply(client, Reply::Lost, context);
-        }
-        if self.holder == Some(client) || self.peers[client.index()].has_locked {
-            self.free_lock(reason, context);
+        for process in context.process(client).with_predecessors() {
+            if self.dequeue(process, reason, context) {
+                self.reply(process, Reply::Lost, context);
+            }
+            if self.holder == Some(process) || self.peer(process).has_locked {
+                self.free_lock(reason, context);
+            }
         }
     }
 
@@ -146,9 +161,9 @@ impl ConnectionService {
 
     /// Terminates all sessions, which frees the lock.
     pub fn drop_all_sessions(&mut self, context: &mut Context) {
-        for client in self.queue.clone() {
-            self.dequeue(client, LockEndReason::StateLost, context);
-            self.reply(client, Reply::Lost, context);
+        for process in self.queue.clone() {
+            self.dequeue(process, LockEndReason::StateLost, context);
+            self.reply(process, Reply::Lost, context);
         }
         self.free_lock(LockEndReason::StateLost, context);
     }
@@ -161,115 +176,145 @@ impl ConnectionService {
         context: &mut Context,
     ) {
         self.promote_standby(context);
-        self.peers[client.index()].old_primaries += 1;
+        self.hosts[client.index()].old_primaries += 1;
         context.emit(SERVICE_NODE, EventKind::SplitBrainBegan { client, duration });
     }
 
     /// Returns whether an old primary is still serving `client`.
     pub fn is_on_old_primary(&self, client: ClientId) -> bool {
-        self.peers[client.index()].old_primaries > 0
+        self.hosts[client.index()].old_primaries > 0
     }
 
     /// Removes the old primary that was still serving `client`.
     pub fn heal_split_brain(&mut self, client: ClientId, context: &mut Context) {
-        self.peers[client.index()].old_primaries -= 1;
+        self.hosts[client.index()].old_primaries -= 1;
         context.emit(SERVICE_NODE, EventKind::SplitBrainEnded { client });
     }
 
-    /// Returns the client that acquired the lock last, or `None` if the lock is free.
-    pub fn holder(&self) -> Option<ClientId> {
+    /// Returns the process that acquired the lock last, or `None` if the lock is free.
+    pub fn holder(&self) -> Option<ProcessId> {
         self.holder
     }
 
-    /// Returns whether `client` is queued for the lock.
-    pub fn is_queued(&self, client: ClientId) -> bool {
-        self.queue.contains(&client)
+    /// Returns whether `process` is queued for the lock.
+    pub fn is_queued(&self, process: ProcessId) -> bool {
+        self.queue.contains(&process)
     }
 
     /// Returns whether `write` can commit, which requires that its session still holds the lock.
     pub fn can_commit(&self, write: &Write) -> bool {
-        let peer = self.peers[write.client.index()];
+        let peer = self.peer(write.sender());
         peer.has_locked && peer.connected_at <= Some(write.sent_at)
     }
 
-    fn lock(&mut self, client: ClientId, context: &mut Context) {
+    fn peer(&self, process: ProcessId) -> Peer {
+        self.peers.get(process.index()).copied().unwrap_or_default()
+    }
+
+    /// Forgets that `process` has acquired the lock, and returns whether it had.
+    fn take_lock(&mut self, process: ProcessId) -> bool {
+        self.peers.get_mut(process.index()).is_some_and(|peer| std::mem::take(&mut peer.has_locked))
+    }
+
+    fn lock(&mut self, process: ProcessId, context: &mut Context) {
         match self.holder {
-            None => self.grant(client, context),
+            None => self.grant(process, context),
             Some(holder) if self.rules.is_pooled && runs_on_locked_connection(context) => {
-                context.emit(
+                context.emit_about(
+                    holder,
                     SERVICE_NODE,
                     EventKind::LockEnded {
-                        client: holder,
+                        client: holder.client,
                         reason: LockEndReason::ConnectionReused,
                     },
                 );
-                self.grant(client, context);
+                self.grant(process, context);
             }
             Some(_) if self.has_queue => {
-                self.queue.push(client);
-                context.emit(SERVICE_NODE, EventKind::Queued { client, token: None });
+                self.queue.push(process);
+                context.emit_about(
+                    process,
+                    SERVICE_NODE,
+                    EventKind::Queued { client: process.client, token: None },
+                );
             }
-            Some(_) => self.reply(client, Reply::Denied, context),
+            Some(_) => self.reply(process, Reply::Denied, context),
         }
     }
 
-    fn unlock(&mut self, client: ClientId, context: &mut Context) {
-        self.dequeue(client, LockEndReason::Released, context);
-        if std::mem::take(&mut self.peers[client.index()].has_locked) {
+    fn unlock(&mut self, process: ProcessId, context: &mut Context) {
+        self.dequeue(process, LockEndReason::Released, context);
+        if self.take_lock(process) {
             let wrong_connection = self.rules.is_pooled && !runs_on_locked_connection(context);
             self.lock_count -= u32::from(!wrong_connection);
             match self.lock_count {
                 0 => self.free_lock(LockEndReason::Released, context),
-                _ => context
-                    .emit(SERVICE_NODE, EventKind::UnlockIneffective { client, wrong_connection }),
+                _ => context.emit_about(
+                    process,
+                    SERVICE_NODE,
+                    EventKind::UnlockIneffective { client: process.client, wrong_connection },
+                ),
             }
         }
     }
 
     /// Closes a client's connection. A pool keeps its server connection open, so the lock stays
     /// held.
-    fn disconnect(&mut self, client: ClientId, context: &mut Context) {
-        self.dequeue(client, LockEndReason::Disconnected, context);
-        if std::mem::take(&mut self.peers[client.index()].has_locked) && !self.rules.is_pooled {
+    fn disconnect(&mut self, process: ProcessId, context: &mut Context) {
+        self.dequeue(process, LockEndReason::Disconnected, context);
+        if self.take_lock(process) && !self.rules.is_pooled {
             self.free_lock(LockEndReason::Disconnected, context);
         }
     }
 
-    fn dequeue(&mut self, client: ClientId, reason: LockEndReason, context: &mut Context) -> bool {
-        let was_queued = self.is_queued(client);
+    fn dequeue(
+        &mut self,
+        process: ProcessId,
+        reason: LockEndReason,
+        context: &mut Context,
+    ) -> bool {
+        let was_queued = self.is_queued(process);
         if was_queued {
-            self.queue.retain(|waiter| *waiter != client);
-            context.emit(SERVICE_NODE, EventKind::WaiterRemoved { client, reason });
+            self.queue.retain(|waiter| *waiter != process);
+            context.emit_about(
+                process,
+                SERVICE_NODE,
+                EventKind::WaiterRemoved { client: process.client, reason },
+            );
         }
         was_queued
     }
 
     fn free_lock(&mut self, reason: LockEndReason, context: &mut Context) {
-        let Some(client) = self.holder.take() else { return };
+        let Some(process) = self.holder.take() else { return };
         self.lock_count = 0;
         self.peers.iter_mut().for_each(|peer| peer.has_locked = false);
-        context.emit(SERVICE_NODE, EventKind::LockEnded { client, reason });
+        context.emit_about(
+            process,
+            SERVICE_NODE,
+            EventKind::LockEnded { client: process.client, reason },
+        );
         if !self.queue.is_empty() {
             let next = self.queue.remove(0);
             self.grant(next, context);
         }
     }
 
-    fn grant(&mut self, client: ClientId, context: &mut Context) {
-        self.holder = Some(client);
+    fn grant(&mut self, process: ProcessId, context: &mut Context) {
+        self.holder = Some(process);
         self.lock_count += 1;
-        self.peers[client.index()].has_locked = true;
-        context.emit(SERVICE_NODE, EventKind::Granted { client, token: None });
-        self.reply(client, Reply::Granted(None), context);
+        self.peers[process.index()].has_locked = true;
+        context.emit_about(
+            process,
+            SERVICE_NODE,
+            EventKind::Granted { client: process.client, token: None },
+        );
+        self.reply(process, Reply::Granted(None), context);
     }
 
-    fn reply(&self, client: ClientId, reply: Reply, context: &mut Context) {
-        if let Some(request_sent_at) = self.peers[client.index()].connected_at {
-            context.send(
-                SERVICE_NODE,
-                Node::Client(client),
-                Message::Reply { reply, request_sent_at },
-            );
+    fn reply(&self, process: ProcessId, reply: Reply, context: &mut Context) {
+        if let Some(request_sent_at) = self.peers[process.index()].connected_at {
+            context.send_to(SERVICE_NODE, process, Message::Reply { reply, request_sent_at });
         }
     }
 }

@@ -338,7 +338,7 @@ impl KeyLock {
         let until = round.sent_at + self.validity();
         let has_majority = self.is_majority(round.succeeded);
         let is_valid = has_majority && until > context.now;
-        let checks_validity = self.options.client_rules.keys().checks_validity;
+        let checks_validity = self.options.checks_validity;
         match round.operation {
             Operation::Acquire if is_valid || (has_majority && !checks_validity) => {
                 self.on_lease_granted(round, clock, context);
@@ -580,8 +580,9 @@ impl KeyLock {
         servers: impl IntoIterator<Item = ServerId>,
         context: &mut Context,
     ) {
-        let value =
-            *self.value.get_or_insert_with(|| LockValue::new(context.random.next_u16(), self.id));
+        let value = *self.value.get_or_insert_with(|| {
+            LockValue::new(context.random.next_u16(), context.process(self.id))
+        });
         let request = match round.operation {
             Operation::Acquire => match self.claimed_period {
                 Some(period) => Request::Claim(value, period),
@@ -592,7 +593,7 @@ impl KeyLock {
         };
         let message = Message::Request { request, sent_at: round.sent_at };
         for server in servers {
-            context.send(Node::Client(self.id), Node::Server(server), message);
+            context.send(self.id, Node::Server(server), message);
         }
     }
 }

@@ -15,14 +15,14 @@ use crate::event_queue::ScheduledEvent;
 use crate::fact::{Effect, Fact, Lease, LeaseOrigin, MessageFate};
 use crate::fault::{FaultKind, Target};
 use crate::message::{Message, Reply, Request};
-use crate::node::{ClientId, LockValue, Node, Period, ServerId, Token};
+use crate::node::{ClientId, LockValue, Node, Period, ProcessId, ServerId, Token};
 use crate::protocol::options::LockOptions;
 use crate::protocol::rules::{KeyRules, ReleaseMode, RenewMode};
 use crate::time::{Duration, Time};
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 struct StoredKey {
-    client: ClientId,
+    process: ProcessId,
     value: LockValue,
     /// The first wall-clock reading at which the key has expired.
     expires_at: Time,
@@ -36,8 +36,8 @@ struct StoredKey {
 counters!(StoredKey { expires_at });
 
 impl StoredKey {
-    fn is_owned_by(&self, client: ClientId, value: LockValue) -> bool {
-        self.client == client && self.value == value
+    fn is_owned_by(&self, process: ProcessId, value: LockValue) -> bool {
+        self.process == process && self.value == value
     }
 }
 
@@ -107,9 +107,9 @@ pub struct KeyService {
     client_clocks: Vec<ClientClock>,
     /// The jumps of the clocks that a request reads before it arrives.
     clock_steps: Vec<ClockStep>,
-    holder: Option<ClientId>,
+    holder: Option<ProcessId>,
     /// The waiters to notify of the next release, or `None` if waiters poll.
-    subscribers: Option<Vec<ClientId>>,
+    subscribers: Option<Vec<ProcessId>>,
     /// The next fencing token, if the service issues tokens.
     next_token: Option<Token>,
     /// Whether a client can acquire a key that it already owns.
@@ -174,14 +174,15 @@ impl KeyService {
     pub fn handle_request(
         &mut self,
         to: ServerId,
-        client: ClientId,
+        process: ProcessId,
         request: Request,
         request_sent_at: Time,
         context: &mut Context,
     ) {
+        let client = process.client;
         if let Some((_, old)) = self.old_primaries.iter_mut().rfind(|(owner, _)| *owner == client) {
             context.fail_request(
-                client,
+                process,
                 request,
                 MessageFate::Misdirected,
                 Effect::OldPrimary(client),
@@ -189,7 +190,7 @@ impl KeyService {
             let null_observer = &mut ();
             return old.handle_request(
                 to,
-                client,
+                process,
                 request,
                 request_sent_at,
                 &mut context.with_observer(null_observer),
@@ -205,13 +206,15 @@ impl KeyService {
 
         let from = self.lease_start(request_sent_at, context);
         let lease_start = self.request_clock_reading(to, client, request_sent_at, from);
-        let began = |client, origin| Fact::LeaseBegan(Lease { client, server: to, from, origin });
+        let began = |ProcessId { client, generation }, origin| {
+            Fact::LeaseBegan(Lease { client, generation, server: to, from, origin })
+        };
         let new_expiry = self.expiry(lease_start);
         let Some(server) =
             self.servers.get_mut(to.index()).filter(|server| server.active_crashes == 0)
         else {
             return context.fail_request(
-                client,
+                process,
                 request,
                 MessageFate::Unanswered,
                 Effect::ServerDown(to),
@@ -220,33 +223,33 @@ impl KeyService {
 
         let reply = match request {
             Request::Acquire(value) | Request::Claim(value, _)
-                if server.key.is_none_or(|key| self.is_reentrant && key.client == client)
+                if server.key.is_none_or(|key| self.is_reentrant && key.process == process)
                     && (period.is_none() || period > server.last_claimed_period) =>
             {
                 server.last_claimed_period = server.last_claimed_period.max(period);
                 let token = self.next_token;
                 self.next_token = token.map(Token::next);
-                context.report(began(client, LeaseOrigin::Request));
-                self.set_key(to, client, value, token, lease_start, context);
+                context.report(began(process, LeaseOrigin::Request));
+                self.set_key(to, process, value, token, lease_start, context);
                 Reply::Granted(token)
             }
             Request::Get | Request::Reacquire | Request::CompareAndSwap { .. } | Request::Close => {
                 return;
             }
             Request::Acquire(_) | Request::Claim(..) | Request::Confirm(_) => {
-                self.subscribe_or_deny(to, client, reading)
+                self.subscribe_or_deny(to, process, reading)
             }
             Request::Renew(value)
                 if server.key.is_none() && self.renew_mode == RenewMode::Naive =>
             {
-                context.report(began(client, LeaseOrigin::Renewal(request_sent_at)));
-                self.set_key(to, client, value, None, lease_start, context);
+                context.report(began(process, LeaseOrigin::Renewal(request_sent_at)));
+                self.set_key(to, process, value, None, lease_start, context);
                 Reply::Renewed { is_holder: true }
             }
             Request::Renew(value) => {
                 let is_blind = self.renew_mode == RenewMode::Blind;
                 let is_renewable = |key: &StoredKey| {
-                    key.expires_at > reading && (key.is_owned_by(client, value) || is_blind)
+                    key.expires_at > reading && (key.is_owned_by(process, value) || is_blind)
                 };
                 match &mut server.key {
                     Some(key) if is_renewable(key) => {
@@ -254,11 +257,12 @@ impl KeyService {
                         if self.renewal_ends_min_hold {
                             key.min_hold_until = Time::ZERO;
                         }
-                        let owner = key.client;
+                        let owner = key.process;
                         context.report(began(owner, LeaseOrigin::Renewal(request_sent_at)));
-                        if owner != client {
-                            let event = EventKind::RenewedByOther { client: owner, by: client };
-                            context.emit(Node::Server(to), event);
+                        if owner != process {
+                            let event =
+                                EventKind::RenewedByOther { client: owner.client, by: client };
+                            context.emit_about(owner, Node::Server(to), event);
                         }
                         self.schedule_expiry_check(to, context);
                         self.replicate(context);
@@ -268,28 +272,24 @@ impl KeyService {
                 }
             }
             Request::Release(value) => {
-                self.release_key(to, client, value, reading, context);
+                self.release_key(to, process, value, reading, context);
                 Reply::Released
             }
         };
-        context.send(
-            Node::Server(to),
-            Node::Client(client),
-            Message::Reply { reply, request_sent_at },
-        );
+        context.send_to(Node::Server(to), process, Message::Reply { reply, request_sent_at });
     }
 
     /// Answers a request that cannot be granted when the clock shows `reading`. If waiters
-    /// subscribe and the key has an expiry, subscribes `client` to the next release.
-    fn subscribe_or_deny(&mut self, to: ServerId, client: ClientId, reading: Time) -> Reply {
+    /// subscribe and the key has an expiry, subscribes `process` to the next release.
+    fn subscribe_or_deny(&mut self, to: ServerId, process: ProcessId, reading: Time) -> Reply {
         let Some(subscribers) = &mut self.subscribers else { return Reply::Denied };
         let Some(key) = self.servers[to.index()].key else { return Reply::Denied };
         if key.expires_at == Time::NEVER {
             return Reply::Denied;
         }
 
-        if !subscribers.contains(&client) {
-            subscribers.push(client);
+        if !subscribers.contains(&process) {
+            subscribers.push(process);
         }
         Reply::Subscribed { expires_in: key.expires_at.since(reading) }
     }
@@ -298,14 +298,14 @@ impl KeyService {
     fn release_key(
         &mut self,
         to: ServerId,
-        client: ClientId,
+        process: ProcessId,
         value: LockValue,
         reading: Time,
         context: &mut Context,
     ) {
         let server = &mut self.servers[to.index()];
         let stored = server.key;
-        let is_own = stored.as_ref().is_some_and(|key| key.is_owned_by(client, value));
+        let is_own = stored.as_ref().is_some_and(|key| key.is_owned_by(process, value));
         if is_own
             && let Some(key) = &mut server.key
             && reading < key.min_hold_until
@@ -318,16 +318,20 @@ impl KeyService {
             self.delete_key(to, LockEndReason::Released, context);
             self.notify_subscribers(to, context);
         } else if stored.is_some() && self.release == ReleaseMode::Naive {
-            self.delete_key(to, LockEndReason::Deleted { by: client }, context);
+            self.delete_key(to, LockEndReason::Deleted { by: process.client }, context);
         } else if self.servers.len() == 1 {
-            context.emit(Node::Server(to), EventKind::NothingToRelease { client });
+            context.emit_about(
+                process,
+                Node::Server(to),
+                EventKind::NothingToRelease { client: process.client },
+            );
         }
     }
 
     /// Tells the waiters that have subscribed that the lock was released.
     fn notify_subscribers(&mut self, from: ServerId, context: &mut Context) {
         for waiter in self.subscribers.iter_mut().flat_map(std::mem::take) {
-            context.send(Node::Server(from), Node::Client(waiter), Message::PredecessorGone);
+            context.send_to(Node::Server(from), waiter, Message::PredecessorGone);
         }
     }
 
@@ -411,10 +415,14 @@ impl KeyService {
             server.key = key;
         }
         if self.holder.is_none()
-            && let Some(StoredKey { client, .. }) = key
+            && let Some(StoredKey { process, .. }) = key
         {
-            self.holder = Some(client);
-            context.emit(Node::Server(id), EventKind::StaleLockRestored { client });
+            self.holder = Some(process);
+            context.emit_about(
+                process,
+                Node::Server(id),
+                EventKind::StaleLockRestored { client: process.client },
+            );
         }
         self.schedule_expiry_check(id, context);
     }
@@ -466,14 +474,14 @@ impl KeyService {
     /// Deletes a client's key on every server.
     pub fn revoke(&mut self, client: ClientId, context: &mut Context) {
         for id in ServerId::first(self.servers.len() as u8) {
-            if self.servers[id.index()].key.is_some_and(|key| key.client == client) {
+            if self.servers[id.index()].key.is_some_and(|key| key.process.client == client) {
                 self.delete_key(id, LockEndReason::Revoked, context);
             }
         }
     }
 
-    /// Returns the client whose key is on a majority of the servers.
-    pub fn holder(&self) -> Option<ClientId> {
+    /// Returns the process whose key is on a majority of the servers.
+    pub fn holder(&self) -> Option<ProcessId> {
         self.holder
     }
 
@@ -482,9 +490,9 @@ impl KeyService {
         self.servers.iter().all(|server| server.key.is_some_and(|key| Some(key.value) == value))
     }
 
-    /// Returns whether a server has no key of a client other than `client`.
-    pub fn is_free_for(&self, id: ServerId, client: ClientId) -> bool {
-        self.servers[id.index()].key.is_none_or(|key| key.client == client)
+    /// Returns whether a server has no key of a process other than `process`.
+    pub fn is_free_for(&self, id: ServerId, process: ProcessId) -> bool {
+        self.servers[id.index()].key.is_none_or(|key| key.process == process)
     }
 
     /// Returns whether a server is running.
@@ -508,7 +516,7 @@ impl KeyService {
     fn set_key(
         &mut self,
         id: ServerId,
-        client: ClientId,
+        process: ProcessId,
         value: LockValue,
         token: Option<Token>,
         lease_start: Time,
@@ -519,7 +527,7 @@ impl KeyService {
         let expires_at = self.expiry(lease_start);
         if let Some(server) = self.servers.get_mut(id.index()) {
             server.key = Some(StoredKey {
-                client,
+                process,
                 value,
                 expires_at,
                 min_hold_until,
@@ -529,17 +537,25 @@ impl KeyService {
         self.schedule_expiry_check(id, context);
         self.replicate(context);
         if self.servers.len() > 1 {
-            context.emit(Node::Server(id), EventKind::KeySet { client, value });
+            context.emit_about(
+                process,
+                Node::Server(id),
+                EventKind::KeySet { client: process.client, value },
+            );
         }
-        if self.holder.is_none() && self.has_majority(client) {
-            self.holder = Some(client);
-            context.emit(Node::Server(id), EventKind::Granted { client, token });
+        if self.holder.is_none() && self.has_majority(process) {
+            self.holder = Some(process);
+            context.emit_about(
+                process,
+                Node::Server(id),
+                EventKind::Granted { client: process.client, token },
+            );
         }
     }
 
     fn delete_key(&mut self, id: ServerId, reason: LockEndReason, context: &mut Context) {
         let key = self.servers.get_mut(id.index()).and_then(|server| server.key.take());
-        let Some(StoredKey { client, .. }) = key else {
+        let Some(StoredKey { process, .. }) = key else {
             return;
         };
         // A crash is not replicated, so the replica keeps the key.
@@ -547,16 +563,24 @@ impl KeyService {
             self.replicate(context);
         }
         if self.servers.len() > 1 {
-            context.emit(Node::Server(id), EventKind::KeyRemoved { client, reason });
+            context.emit_about(
+                process,
+                Node::Server(id),
+                EventKind::KeyRemoved { client: process.client, reason },
+            );
         }
-        if self.holder == Some(client) && !self.has_majority(client) {
+        if self.holder == Some(process) && !self.has_majority(process) {
             self.holder = None;
-            context.emit(Node::Server(id), EventKind::LockEnded { client, reason });
+            context.emit_about(
+                process,
+                Node::Server(id),
+                EventKind::LockEnded { client: process.client, reason },
+            );
         }
     }
 
-    fn has_majority(&self, client: ClientId) -> bool {
-        let stored = |server: &&Server| server.key.is_some_and(|key| key.client == client);
+    fn has_majority(&self, process: ProcessId) -> bool {
+        let stored = |server: &&Server| server.key.is_some_and(|key| key.process == process);
         self.servers.iter().filter(stored).count() > self.servers.len() / 2
     }
 }

@@ -93,6 +93,13 @@ impl RecordLock {
         }
     }
 
+    /// Returns the state of a new process, which has at most the identity of this one.
+    pub fn successor(&self) -> RecordLock {
+        let identity =
+            if self.options.client_rules.keeps_identity() { self.identity } else { None };
+        RecordLock { identity, ..RecordLock::new(self.id, self.rules, self.options) }
+    }
+
     /// Starts an attempt to acquire the lock.
     pub fn acquire(&mut self, context: &mut Context) {
         context.emit(Node::Client(self.id), EventKind::LockRequested);
@@ -397,9 +404,9 @@ impl RecordLock {
     }
 
     fn compare_and_swap(&mut self, version: Version, context: &mut Context) {
-        let identity = *self
-            .identity
-            .get_or_insert_with(|| LockValue::new(context.random.next_u16(), self.id));
+        let identity = *self.identity.get_or_insert_with(|| {
+            LockValue::new(context.random.next_u16(), context.process(self.id))
+        });
         self.send(
             Request::CompareAndSwap { identity, version, is_renewal: self.role == Role::Holder },
             context,
@@ -416,7 +423,7 @@ impl RecordLock {
         };
         self.await_reply(timeout.max(round_trip_timeout(self.options.max_latency)), context);
         let message = Message::Request { request, sent_at: context.now };
-        context.send(Node::Client(self.id), Node::Server(ServerId::FIRST), message);
+        context.send(self.id, Node::Server(ServerId::FIRST), message);
     }
 
     fn await_reply(&mut self, timeout: Duration, context: &mut Context) {

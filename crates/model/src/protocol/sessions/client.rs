@@ -717,6 +717,6 @@ impl SessionLock {
 
     fn send(&self, request: Request, context: &mut Context) {
         let message = Message::Request { request, sent_at: context.now };
-        context.send(Node::Client(self.id), Node::Server(ServerId::FIRST), message);
+        context.send(self.id, Node::Server(ServerId::FIRST), message);
     }
 }

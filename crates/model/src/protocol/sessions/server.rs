@@ -10,7 +10,7 @@ use crate::event::{EventKind, LockEndReason};
 use crate::fact::{Effect, LeaseOrigin, MessageFate};
 use crate::fault::OutageMode;
 use crate::message::{Message, Reply, Request};
-use crate::node::{ClientId, Node, ServerId, Token};
+use crate::node::{ClientId, Node, ProcessId, ServerId, Token};
 use crate::protocol::options::LockOptions;
 use crate::protocol::rules::{ConnectionPolicy, SessionRules};
 use crate::time::{Duration, Time};
@@ -20,7 +20,7 @@ pub const SERVICE_NODE: Node = Node::Server(ServerId::FIRST);
 /// A client's session, which is also its entry in the queue.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 struct Session {
-    client: ClientId,
+    process: ProcessId,
     /// When the client sent the acquire request.
     requested_at: Time,
     token: Option<Token>,
@@ -42,6 +42,8 @@ counters!(Session { deadline });
 pub struct SessionService {
     /// Whether requests other than renewals stall if they arrive during an election.
     stalls_requests: bool,
+    /// Whether a client's new process takes over the session of its predecessor.
+    keeps_identity: bool,
     rules: SessionRules,
     lease: Duration,
     /// The monotonic clock that determines when sessions expire.
@@ -51,16 +53,16 @@ pub struct SessionService {
     /// When the current lock-delay ends, by the service's clock.
     lock_delay_until: Option<Time>,
     /// The watches of clients that are no longer in the queue, as `(watcher, watched)` pairs.
-    watches: Vec<(ClientId, ClientId)>,
+    watches: Vec<(ProcessId, ProcessId)>,
     /// The waiters without a session that have not reacted to their watch yet. They send no
     /// heartbeats, so nothing else would make up for a lost notification.
-    notified_watchers: Vec<ClientId>,
+    notified_watchers: Vec<ProcessId>,
     /// The number of leader elections in progress.
     active_elections: u8,
     /// Whether an outage has left the service without a leader.
     is_down: bool,
     /// Requests that arrived during an election.
-    buffered_requests: Vec<(ClientId, Request, Time)>,
+    buffered_requests: Vec<(ProcessId, Request, Time)>,
 }
 
 counters!(SessionService { queue });
@@ -71,6 +73,7 @@ impl SessionService {
         let lease = options.lease;
         SessionService {
             stalls_requests: !options.client_rules.sessions().election_stall.is_zero(),
+            keeps_identity: options.client_rules.keeps_identity(),
             rules,
             lease,
             clock: Clock::default(),
@@ -89,7 +92,7 @@ impl SessionService {
     /// or closes the client's connection.
     pub fn handle_request(
         &mut self,
-        client: ClientId,
+        process: ProcessId,
         request: Request,
         request_sent_at: Time,
         context: &mut Context,
@@ -100,52 +103,52 @@ impl SessionService {
                     if self.stalls_requests && !matches!(request, Request::Renew(_)) =>
                 {
                     let stalled = Message::Reply { reply: Reply::Stalled, request_sent_at };
-                    context.send(SERVICE_NODE, Node::Client(client), stalled);
+                    context.send_to(SERVICE_NODE, process, stalled);
                     MessageFate::Unanswered
                 }
                 ConnectionPolicy::KeepOpen => {
-                    self.buffered_requests.push((client, request, request_sent_at));
+                    self.buffered_requests.push((process, request, request_sent_at));
                     MessageFate::Delayed
                 }
                 ConnectionPolicy::FailRequests => {
                     let error = Message::Reply { reply: Reply::Unavailable, request_sent_at };
-                    context.send(SERVICE_NODE, Node::Client(client), error);
+                    context.send_to(SERVICE_NODE, process, error);
                     MessageFate::Refused
                 }
                 ConnectionPolicy::Close => {
-                    context.send(SERVICE_NODE, Node::Client(client), Message::ConnectionClosed);
+                    context.send_to(SERVICE_NODE, process, Message::ConnectionClosed);
                     MessageFate::Refused
                 }
             };
-            return context.fail_request(client, request, fate, Effect::Election);
+            return context.fail_request(process, request, fate, Effect::Election);
         }
         let reply = match request {
-            Request::Acquire(_) => self.acquire(client, request_sent_at, context),
-            Request::Confirm(token) => Some(self.confirm_ownership(client, token, context)),
-            Request::Get => Some(self.status_reply(client)),
+            Request::Acquire(_) => self.acquire(process, request_sent_at, context),
+            Request::Confirm(token) => Some(self.confirm_ownership(process, token, context)),
+            Request::Get => Some(self.status_reply(process)),
             Request::Claim(..) | Request::CompareAndSwap { .. } | Request::Close => None,
-            Request::Reacquire => Some(self.reacquire(client, request_sent_at, context)),
-            Request::Renew(_) => self.renew(client, request_sent_at, context),
+            Request::Reacquire => Some(self.reacquire(process, request_sent_at, context)),
+            Request::Renew(_) => self.renew(process, request_sent_at, context),
             Request::Release(_) => {
-                let was_removed = self.remove_session(client, LockEndReason::Released, context);
+                let was_removed = self.remove_session(process, LockEndReason::Released, context);
                 if !was_removed {
-                    context.emit(SERVICE_NODE, EventKind::NothingToRelease { client });
+                    context.emit_about(
+                        process,
+                        SERVICE_NODE,
+                        EventKind::NothingToRelease { client: process.client },
+                    );
                 }
                 Some(Reply::Released)
             }
         };
         if let Some(reply) = reply {
-            context.send(
-                SERVICE_NODE,
-                Node::Client(client),
-                Message::Reply { reply, request_sent_at },
-            );
+            context.send_to(SERVICE_NODE, process, Message::Reply { reply, request_sent_at });
         }
     }
 
     /// Ends the lock-delay and removes the client's session, if either has expired. Nothing expires
     /// while there is no leader.
-    pub fn check_expiry(&mut self, client: ClientId, context: &mut Context) {
+    pub fn check_expiry(&mut self, process: ProcessId, context: &mut Context) {
         if !self.has_leader() {
             return;
         }
@@ -154,18 +157,18 @@ impl SessionService {
             self.lock_delay_until = None;
             self.hand_over(context);
         }
-        self.check_node(client, context);
+        self.check_node(process, context);
         let expired = self
-            .session(client)
+            .session(process)
             .filter(|session| self.rules.expiry_detected_at(session.deadline) <= now);
         let Some(session) = expired else {
             return;
         };
         let late_renewal = session.late_renewal_sent_at;
-        self.remove_session(client, LockEndReason::Expired, context);
+        self.remove_session(process, LockEndReason::Expired, context);
         if let Some(request_sent_at) = late_renewal {
             let lost = Message::Reply { reply: Reply::Lost, request_sent_at };
-            context.send(SERVICE_NODE, Node::Client(client), lost);
+            context.send_to(SERVICE_NODE, process, lost);
         }
     }
 
@@ -175,7 +178,7 @@ impl SessionService {
         let Some(rate) = slew else { return };
         self.clock.slew(context.now, by, rate);
         for session in &self.queue {
-            self.schedule_expiry_check(session.client, session.deadline, context);
+            self.schedule_expiry_check(session.process, session.deadline, context);
         }
         self.schedule_lock_delay_check(context);
     }
@@ -218,7 +221,7 @@ impl SessionService {
 
     fn close_connections(&mut self, context: &mut Context) {
         for session in &self.queue {
-            context.send(SERVICE_NODE, Node::Client(session.client), Message::ConnectionClosed);
+            context.send_to(SERVICE_NODE, session.process, Message::ConnectionClosed);
         }
         // Real waiters of such a service are in no queue, so one that has given up cannot be next.
         if self.rules.error_ends_wait {
@@ -226,14 +229,16 @@ impl SessionService {
         }
     }
 
-    /// Revokes a client's session.
+    /// Revokes one session of a client: that which holds the lock, or else its first in the queue.
     pub fn revoke(&mut self, client: ClientId, context: &mut Context) {
-        self.remove_session(client, LockEndReason::Revoked, context);
+        if let Some(session) = self.queue.iter().find(|session| session.process.client == client) {
+            self.remove_session(session.process, LockEndReason::Revoked, context);
+        }
     }
 
     /// Returns the current lock holder.
-    pub fn holder_id(&self) -> Option<ClientId> {
-        self.holder_session().map(|session| session.client)
+    pub fn holder_id(&self) -> Option<ProcessId> {
+        self.holder_session().map(|session| session.process)
     }
 
     /// Returns whether the next client to request the lock would acquire it immediately.
@@ -255,22 +260,22 @@ impl SessionService {
             return;
         }
         for index in 0..self.queue.len() {
-            let client = self.queue[index].client;
-            self.extend_session(client, LeaseOrigin::Restart, context);
-            self.schedule_node_check(client, context);
+            let process = self.queue[index].process;
+            self.extend_session(process, LeaseOrigin::Restart, context);
+            self.schedule_node_check(process, context);
         }
         self.schedule_lock_delay_check(context);
-        for (client, request, sent_at) in std::mem::take(&mut self.buffered_requests) {
-            self.handle_request(client, request, sent_at, context);
+        for (process, request, sent_at) in std::mem::take(&mut self.buffered_requests) {
+            self.handle_request(process, request, sent_at, context);
         }
     }
 
-    /// Returns whether `client` holds the lock with `token`, or `None` while there is no leader.
-    pub fn validate_token(&self, client: ClientId, token: Option<Token>) -> Option<bool> {
+    /// Returns whether `process` holds the lock with `token`, or `None` while there is no leader.
+    pub fn validate_token(&self, process: ProcessId, token: Option<Token>) -> Option<bool> {
         if !self.has_leader() {
             return None;
         }
-        let holds = |session: &Session| session.client == client && session.token == token;
+        let holds = |session: &Session| session.process == process && session.token == token;
         Some(self.holder_session().is_some_and(holds))
     }
 
@@ -281,28 +286,48 @@ impl SessionService {
         self.queue.first()
     }
 
-    fn session(&self, client: ClientId) -> Option<&Session> {
-        self.queue.iter().find(|session| session.client == client)
+    fn session(&self, process: ProcessId) -> Option<&Session> {
+        self.queue.iter().find(|session| session.process == process)
     }
 
     fn acquire(
         &mut self,
-        client: ClientId,
+        process: ProcessId,
         requested_at: Time,
         context: &mut Context,
     ) -> Option<Reply> {
-        if self.session(client).is_some() {
+        if self.keeps_identity {
+            self.inherit_session(process, context);
+        }
+        if self.session(process).is_some() {
             // The client is retrying an unanswered request. It keeps its place in the queue and its
             // session is renewed, unless the session has already expired.
-            self.renew(client, requested_at, context)?;
+            self.renew(process, requested_at, context)?;
         } else {
-            self.open_session(client, requested_at, context);
+            self.open_session(process, requested_at, context);
         }
-        Some(self.status_reply(client))
+        Some(self.status_reply(process))
     }
 
-    /// Adds a session for `client` to the end of the queue, and grants it the lock if that is free.
-    fn open_session(&mut self, client: ClientId, requested_at: Time, context: &mut Context) {
+    /// Passes the session of an earlier process of the same client on to `process`.
+    fn inherit_session(&mut self, process: ProcessId, context: &mut Context) {
+        if self.session(process).is_some() {
+            return;
+        }
+        let deadline = self.new_session_deadline(context);
+        let Some(session) = self.queue.iter_mut().find(|session| session.process.precedes(process))
+        else {
+            return;
+        };
+        *session = Session { process, deadline, late_renewal_sent_at: None, ..*session };
+        if self.holder_id() == Some(process) {
+            let inherited = EventKind::LockInherited { client: process.client };
+            context.emit_about(process, SERVICE_NODE, inherited);
+        }
+    }
+
+    /// Adds a session for `process` to the end of the queue, and grants it the lock if that is free.
+    fn open_session(&mut self, process: ProcessId, requested_at: Time, context: &mut Context) {
         let token = if self.rules.token_comes_with_grant {
             None
         } else {
@@ -312,9 +337,9 @@ impl SessionService {
         };
         let deadline = self.new_session_deadline(context);
         let joined_at = self.clock.reading_at(context.now);
-        context.begin_lease(client, LeaseOrigin::Request);
+        context.begin_lease(process, LeaseOrigin::Request);
         self.queue.push(Session {
-            client,
+            process,
             requested_at,
             token,
             deadline,
@@ -323,20 +348,24 @@ impl SessionService {
             node_deadline: None,
         });
         self.reschedule_lock_delay_check(context);
-        self.schedule_expiry_check(client, deadline, context);
+        self.schedule_expiry_check(process, deadline, context);
 
-        if self.holder_session().is_some_and(|holder| holder.client == client) {
+        if self.holder_session().is_some_and(|holder| holder.process == process) {
             self.grant(context);
         } else {
-            context.emit(SERVICE_NODE, EventKind::Queued { client, token });
+            context.emit_about(
+                process,
+                SERVICE_NODE,
+                EventKind::Queued { client: process.client, token },
+            );
         }
     }
 
-    fn reacquire(&mut self, client: ClientId, sent_at: Time, context: &mut Context) -> Reply {
+    fn reacquire(&mut self, process: ProcessId, sent_at: Time, context: &mut Context) -> Reply {
         if self.is_free() {
-            self.acquire(client, sent_at, context);
+            self.acquire(process, sent_at, context);
         }
-        if self.holder_id() == Some(client) {
+        if self.holder_id() == Some(process) {
             Reply::Renewed { is_holder: true }
         } else {
             Reply::Denied
@@ -345,20 +374,20 @@ impl SessionService {
 
     fn confirm_ownership(
         &mut self,
-        client: ClientId,
+        process: ProcessId,
         token: Option<Token>,
         context: &mut Context,
     ) -> Reply {
-        self.touch_session(client, context);
-        self.notified_watchers.retain(|&watcher| watcher != client);
-        match self.status_reply(client) {
+        self.touch_session(process, context);
+        self.notified_watchers.retain(|&watcher| watcher != process);
+        match self.status_reply(process) {
             // A client that checks only for older keys does not notice that its own key is gone.
             Reply::Lost if !self.rules.rechecks_ownership => {
                 let predecessor = self.queue.iter().rev().find(|session| session.token < token);
-                match predecessor.map(|session| session.client) {
+                match predecessor.map(|session| session.process) {
                     None => Reply::Granted(token),
                     Some(predecessor) => {
-                        self.watches.push((client, predecessor));
+                        self.watches.push((process, predecessor));
                         Reply::Queued(token)
                     }
                 }
@@ -367,30 +396,30 @@ impl SessionService {
         }
     }
 
-    fn status_reply(&self, client: ClientId) -> Reply {
-        match (self.holder_session(), self.session(client)) {
-            (Some(holder), _) if holder.client == client => Reply::Granted(holder.token),
+    fn status_reply(&self, process: ProcessId) -> Reply {
+        match (self.holder_session(), self.session(process)) {
+            (Some(holder), _) if holder.process == process => Reply::Granted(holder.token),
             (_, Some(session)) => Reply::Queued(session.token),
             (_, None) => Reply::Lost,
         }
     }
 
-    fn renew(&mut self, client: ClientId, sent_at: Time, context: &mut Context) -> Option<Reply> {
-        let Some(session) = self.queue.iter_mut().find(|session| session.client == client) else {
+    fn renew(&mut self, process: ProcessId, sent_at: Time, context: &mut Context) -> Option<Reply> {
+        let Some(session) = self.queue.iter_mut().find(|session| session.process == process) else {
             return Some(Reply::Lost);
         };
         if session.deadline <= self.clock.reading_at(context.now) {
             session.late_renewal_sent_at = Some(sent_at);
             return None;
         }
-        self.extend_session(client, LeaseOrigin::Renewal(sent_at), context);
-        let is_holder = self.holder_session().is_some_and(|holder| holder.client == client);
+        self.extend_session(process, LeaseOrigin::Renewal(sent_at), context);
+        let is_holder = self.holder_session().is_some_and(|holder| holder.process == process);
         Some(Reply::Renewed { is_holder })
     }
 
-    fn touch_session(&mut self, client: ClientId, context: &mut Context) {
+    fn touch_session(&mut self, process: ProcessId, context: &mut Context) {
         if self.rules.any_message_renews {
-            self.extend_session(client, LeaseOrigin::Request, context);
+            self.extend_session(process, LeaseOrigin::Request, context);
         }
     }
 
@@ -400,52 +429,60 @@ impl SessionService {
     }
 
     /// Resets a client's session to its full timeout, which a new leader may extend.
-    fn extend_session(&mut self, client: ClientId, origin: LeaseOrigin, context: &mut Context) {
+    fn extend_session(&mut self, process: ProcessId, origin: LeaseOrigin, context: &mut Context) {
         let extra = match origin {
             LeaseOrigin::Restart => self.rules.election_extension,
             LeaseOrigin::Request | LeaseOrigin::Renewal(_) => Duration::ZERO,
         };
         let deadline = self.new_session_deadline(context) + extra;
-        if let Some(session) = self.queue.iter_mut().find(|session| session.client == client) {
+        if let Some(session) = self.queue.iter_mut().find(|session| session.process == process) {
             session.deadline = deadline;
-            context.begin_lease(client, origin);
-            self.schedule_expiry_check(client, deadline, context);
+            context.begin_lease(process, origin);
+            self.schedule_expiry_check(process, deadline, context);
         }
     }
 
     /// Schedules a check for the time at which the service detects that `deadline` has passed.
-    fn schedule_expiry_check(&self, client: ClientId, deadline: Time, context: &mut Context) {
+    fn schedule_expiry_check(&self, process: ProcessId, deadline: Time, context: &mut Context) {
         let at = self.clock.time_of_reading(self.rules.expiry_detected_at(deadline));
-        context.schedule_lease_check(ServerId::FIRST, client, at);
+        context.schedule_lease_check(ServerId::FIRST, process, at);
     }
 
     /// Removes a client from the queue and notifies its watchers. Returns `false` if the client had
     /// no session.
     fn remove_session(
         &mut self,
-        client: ClientId,
+        process: ProcessId,
         reason: LockEndReason,
         context: &mut Context,
     ) -> bool {
-        let Some(index) = self.queue.iter().position(|session| session.client == client) else {
+        let Some(index) = self.queue.iter().position(|session| session.process == process) else {
             return false;
         };
-        let was_holder = self.holder_session().is_some_and(|holder| holder.client == client);
+        let was_holder = self.holder_session().is_some_and(|holder| holder.process == process);
         let Session { requested_at, .. } = self.queue.remove(index);
         self.reschedule_lock_delay_check(context);
 
         if was_holder {
-            context.emit(SERVICE_NODE, EventKind::LockEnded { client, reason });
+            context.emit_about(
+                process,
+                SERVICE_NODE,
+                EventKind::LockEnded { client: process.client, reason },
+            );
             if self.rules.holder_watches && reason != LockEndReason::Released {
-                context.send(
+                context.send_to(
                     SERVICE_NODE,
-                    Node::Client(client),
+                    process,
                     Message::Reply { reply: Reply::Lost, request_sent_at: requested_at },
                 );
             }
             self.hand_over_after_lock_delay(reason, context);
         } else {
-            context.emit(SERVICE_NODE, EventKind::WaiterRemoved { client, reason });
+            context.emit_about(
+                process,
+                SERVICE_NODE,
+                EventKind::WaiterRemoved { client: process.client, reason },
+            );
         }
 
         let keeps_watch = reason != LockEndReason::Released && self.rules.watch_outlives_session;
@@ -453,10 +490,10 @@ impl SessionService {
             && let Some(previous) = index.checked_sub(1)
             && let Some(predecessor) = self.queue.get(previous)
         {
-            self.watches.push((client, predecessor.client));
+            self.watches.push((process, predecessor.process));
         }
         if !self.rules.token_comes_with_grant {
-            self.notify_watchers(client, index, context);
+            self.notify_watchers(process, index, context);
         }
         true
     }
@@ -469,9 +506,9 @@ impl SessionService {
             && self.rules.token_comes_with_grant
         {
             let reply = Reply::Granted(first.token);
-            context.send(
+            context.send_to(
                 SERVICE_NODE,
-                Node::Client(first.client),
+                first.process,
                 Message::Reply { reply, request_sent_at: first.requested_at },
             );
         }
@@ -489,31 +526,31 @@ impl SessionService {
             first.token = Some(next);
             self.next_token = next.next();
         }
-        let granted = EventKind::Granted { client: first.client, token: first.token };
-        context.emit(SERVICE_NODE, granted);
+        let granted = EventKind::Granted { client: first.process.client, token: first.token };
+        context.emit_about(first.process, SERVICE_NODE, granted);
     }
 
     /// Notifies the clients that watch `removed`: its successor in the queue, and any watchers that
     /// have already left the queue.
-    fn notify_watchers(&mut self, removed: ClientId, index: usize, context: &mut Context) {
-        let successor = self.queue.get(index).map(|session| session.client);
-        let watching = |&&(_, watched): &&(ClientId, ClientId)| watched == removed;
-        let others: Vec<ClientId> =
+    fn notify_watchers(&mut self, removed: ProcessId, index: usize, context: &mut Context) {
+        let successor = self.queue.get(index).map(|session| session.process);
+        let watching = |&&(_, watched): &&(ProcessId, ProcessId)| watched == removed;
+        let others: Vec<ProcessId> =
             self.watches.iter().filter(watching).map(|&(watcher, _)| watcher).collect();
         self.watches.retain(|&(_, watched)| watched != removed);
         if !self.rules.rechecks_ownership {
             self.notified_watchers.extend(&others);
         }
         for watcher in successor.into_iter().chain(others) {
-            context.send(SERVICE_NODE, Node::Client(watcher), Message::PredecessorGone);
+            context.send_to(SERVICE_NODE, watcher, Message::PredecessorGone);
         }
     }
 
-    /// Repeats a notification that `client` may have missed, because an etcd watch resumes from its
+    /// Repeats a notification that `process` may have missed, because an etcd watch resumes from its
     /// last revision after a reconnect.
-    pub fn resume_watch(&self, client: ClientId, context: &mut Context) {
-        if self.notified_watchers.contains(&client) {
-            context.send(SERVICE_NODE, Node::Client(client), Message::PredecessorGone);
+    pub fn resume_watch(&self, process: ProcessId, context: &mut Context) {
+        if self.notified_watchers.contains(&process) {
+            context.send_to(SERVICE_NODE, process, Message::PredecessorGone);
         }
     }
 }

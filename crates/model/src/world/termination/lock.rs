@@ -3,10 +3,10 @@
 //!
 //! These queries can run before every step, so each evaluates its cheapest conditions first.
 
-use ClientStatus::{Exited, Hung, Idle, Releasing, Waiting, Working};
+use ClientStatus::{Exited, Hung, Idle, Releasing, Restarting, Waiting, Working};
 
 use crate::fact::Effect;
-use crate::node::{ClientId, ServerId};
+use crate::node::{ClientId, ProcessId, ServerId};
 use crate::protocol::{ConnectionPolicy, Protocol};
 use crate::workload::ClientStatus;
 use crate::world::World;
@@ -37,16 +37,17 @@ impl World {
         if self.profile().has_lease() {
             self.is_lease_held_forever(holder)
         } else {
-            self.is_connection_lock_held_forever(holder)
+            self.is_connection_lock_held_forever(holder.client)
         }
     }
 
-    /// Returns whether `holder` keeps a lock with a lease forever, because it never releases the
+    /// Returns whether `process` keeps a lock with a lease forever, because it never releases the
     /// lock and the lease never expires.
-    fn is_lease_held_forever(&self, holder: ClientId) -> bool {
+    fn is_lease_held_forever(&self, process: ProcessId) -> bool {
+        let holder = process.client;
         let never_expires = !self.profile().expires();
-        match self.status(holder) {
-            Working => false,
+        match self.process_status(process) {
+            Working | Restarting => false,
             Hung => never_expires || self.renews_forever(holder),
             Exited => never_expires,
             Idle | Waiting => {
@@ -87,12 +88,13 @@ impl World {
         }
 
         match self.status(id) {
-            Hung => false,
-            Working => true,
+            Working | Restarting => true,
             _ if self.is_locked_out(id) => false,
+            _ if self.clients[id.index()].is_closing_connection() => true,
+            Hung => false,
             // The client's connection may still be open.
             Exited => self.clients[id.index()].awaits_reply(),
-            Waiting => !self.service.is_queued(id),
+            Waiting => !self.service.is_queued(self.process(id)),
             // The client's next attempt may run on the connection that holds the lock.
             Idle => self.profile().is_pooled(),
             Releasing => true,
@@ -113,7 +115,7 @@ impl World {
     /// the holder acts again.
     pub(super) fn is_permanent_key_of_idle_holder(&self) -> bool {
         self.is_permanent_key()
-            && self.service.holder().is_some_and(|holder| self.status(holder) == Idle)
+            && self.current_holder().is_some_and(|holder| self.status(holder) == Idle)
     }
 
     /// Returns whether the lock is a key without a TTL.

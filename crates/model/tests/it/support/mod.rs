@@ -12,8 +12,15 @@ use locksim_model::{
 };
 use locksim_params::{Key, Params, Resolved};
 use locksim_test_support::{
-    A, FAST_EXPIRY_SERVICES, at_millis, first_event_time, sample, seconds, small_setups_with, sweep,
+    A, FAST_EXPIRY_SERVICES, any_setups, at_millis, first_event_time, restart_setups, sample,
+    seconds, small_setups_with, sweep,
 };
+
+/// Returns the random setups for an invariant of every trace.
+pub fn setups_with_and_without_restarts() -> impl Iterator<Item = Params> {
+    let restarts = sample(restart_setups()).take(sweep::input_count(2_000));
+    sample(any_setups()).take(sweep::input_count(5_000)).chain(restarts)
+}
 
 /// Returns base runs for a search. They have random URL parameters, and are short enough to search
 /// exhaustively.

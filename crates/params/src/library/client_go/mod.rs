@@ -2,11 +2,18 @@
 //!
 //! The model's Kubernetes service is based on this library, so the timing is implemented in
 //! `crates/model/src/service/kubernetes.rs`. The validation rules come from `NewLeaderElector`.
+//!
+//! A candidate does not wait for a Lease that names its own identity, and leaves `leaseTransitions`
+//! unchanged when it renews one (`leaderelection.go`, `tryAcquireOrRenew`). The application chooses
+//! that identity. The model assumes the host name, which survives the restart of a container, unless
+//! a controller-runtime manager appends a UUID to it (`pkg/leaderelection`, `NewResourceLock`).
 
 pub(super) mod caveats;
 pub(super) mod syntax;
 
-use locksim_model::protocol::{ClientConnection, RequestTimeout, Transport};
+use locksim_model::protocol::{
+    ClientConnection, ClientRules, RecordClientRules, RequestTimeout, Transport,
+};
 use locksim_model::{AbortPolicy, Duration, ServiceKind, Setup, WorkloadKind};
 
 use super::settings::{Relation, Rule, abort_on};
@@ -22,6 +29,8 @@ struct Settings {
     lease_duration: Duration,
     renew_deadline: Option<Duration>,
     retry_period: Option<Duration>,
+    /// Whether the lock's `Identity` is the same after a restart.
+    keeps_identity: bool,
 }
 
 impl Settings {
@@ -30,6 +39,7 @@ impl Settings {
             lease_duration: params.lease,
             renew_deadline: params.deadline,
             retry_period: params.interval,
+            keeps_identity: !params.manager,
         }
     }
 
@@ -37,6 +47,8 @@ impl Settings {
         setup.service = setup.service.with_lease(self.lease_duration);
         setup.deadline = self.renew_deadline;
         setup.interval = self.retry_period;
+        setup.client_rules =
+            ClientRules::Record(RecordClientRules { keeps_identity: self.keeps_identity });
         abort_on(setup, AbortPolicy::OnLockLost);
     }
 

@@ -9,7 +9,7 @@ pub(super) mod caveats;
 pub(super) mod syntax;
 
 use locksim_model::protocol::{
-    CleanupPolicy, ClientConnection, ClientRules, KeyClientRules, Transport,
+    CleanupPolicy, ClientConnection, ClientRules, KeyClientRules, StaleGrant, Transport,
 };
 use locksim_model::{Duration, Service, ServiceKind, Setup, WorkloadKind};
 
@@ -39,7 +39,7 @@ impl Settings {
         }
         setup.client_rules = ClientRules::Keys(KeyClientRules {
             cleanup: CleanupPolicy::LeaveToExpire,
-            checks_validity: false,
+            stale_grant: StaleGrant::Accepted,
             ..KeyClientRules::STANDARD
         });
     }

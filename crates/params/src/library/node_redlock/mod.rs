@@ -15,7 +15,7 @@ pub(super) mod syntax;
 
 use locksim_model::protocol::{
     BackoffJitter, CleanupPolicy, ClientConnection, ClientRules, ExponentialBackoff,
-    KeyClientRules, ReconnectBackoff, RenewalRetry, RequestTimeout, Transport,
+    KeyClientRules, ReconnectBackoff, RenewalRetry, RequestTimeout, StaleGrant, Transport,
 };
 use locksim_model::{AbortPolicy, Duration, Service, ServiceKind, Setup, WorkloadKind};
 
@@ -84,7 +84,7 @@ impl Settings {
             } else {
                 CleanupPolicy::LeaveToExpire
             },
-            checks_validity: false,
+            stale_grant: StaleGrant::Accepted,
             last_retry_overrun: self.last_retry_overrun(),
             awaits_all_servers: false,
             ignores_late_replies: self.command_timeout.is_some(),

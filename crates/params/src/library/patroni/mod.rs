@@ -10,6 +10,10 @@
 //! member has it (`dcs/etcd3.py`, `_update_leader`). A real replica leaves a free key alone while the
 //! old primary's API still reports it as the primary. The model's replica cannot reach that API.
 //!
+//! The leader key holds the member's configured name. A restarted Patroni therefore counts a key that
+//! has not expired as its own (`ha.py`, `has_lock`), and attaches it to a new lease (`dcs/etcd3.py`,
+//! `_update_leader`).
+//!
 //! Before a replica acquires the leader key, it waits up to 2 s for the old primary's API (`ha.py`,
 //! `fetch_node_status`). The validation rules come from `_validate_and_adjust_timeouts` in
 //! `config.py`.
@@ -89,6 +93,7 @@ impl Settings {
             takeover_delay: Duration::from_millis(2_200),
             suspends_leadership: true,
             reacquires_free_lock: true,
+            keeps_identity: true,
             notification_delay: Duration::from_millis(300),
             release_timeout: ReleaseTimeout::RenewalDeadline,
             ..SessionClientRules::STANDARD

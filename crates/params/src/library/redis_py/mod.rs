@@ -11,11 +11,9 @@ pub(super) mod syntax;
 
 use locksim_model::protocol::{
     BackoffJitter, CleanupPolicy, ClientConnection, ClientRules, ExponentialBackoff,
-    KeyClientRules, RequestErrorPolicy, RequestTimeout, Resends, Transport,
+    KeyClientRules, RequestErrorPolicy, RequestTimeout, Resends, StaleGrant, Transport,
 };
-use locksim_model::{
-    AbortPolicy, ClientId, Duration, RenewalPolicy, Service, ServiceKind, Setup, WorkloadKind,
-};
+use locksim_model::{Duration, Service, ServiceKind, Setup, WorkloadKind};
 
 use super::{
     ConnectionProfile, ConnectionSpec, ExampleClient, Field, FieldCondition, Language,
@@ -48,8 +46,6 @@ impl Settings {
             service.polling.retry_delay = self.sleep;
             service.polling.max_wait = self.blocking_timeout;
         }
-        // A scenario can make client A an exception.
-        let client = setup.clients[ClientId::B];
         setup.client_rules = ClientRules::Keys(KeyClientRules {
             renewal_delay: Duration::from_millis(100),
             retry_jitter: Some(Duration::ZERO),
@@ -57,8 +53,7 @@ impl Settings {
             cleanup: CleanupPolicy::LeaveToExpire,
             is_interrupted_by_shutdown: true,
             blocks_by_default: true,
-            checks_validity: client.renewal != RenewalPolicy::Never
-                && client.abort == AbortPolicy::OnLocalExpiry,
+            stale_grant: StaleGrant::LeftToApplication,
             ..KeyClientRules::STANDARD
         });
     }

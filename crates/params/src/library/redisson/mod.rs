@@ -14,7 +14,7 @@ pub(super) mod syntax;
 
 use locksim_model::protocol::{
     CleanupPolicy, ClientConnection, ClientRules, KeyClientRules, ReconnectBackoff, RenewalRetry,
-    RequestErrorPolicy, RequestTimeout, Transport,
+    RequestErrorPolicy, RequestTimeout, StaleGrant, Transport,
 };
 use locksim_model::{Duration, ServiceKind, Setup, WorkloadKind};
 
@@ -48,7 +48,7 @@ impl Settings {
         setup.client_rules = ClientRules::Keys(KeyClientRules {
             renewal_delay: Duration::from_millis(200),
             resume_delay: Duration::from_millis(1_100),
-            checks_validity: false,
+            stale_grant: StaleGrant::Accepted,
             is_reentrant: true,
             cleanup: CleanupPolicy::LeaveToExpire,
             subscribes_to_release: true,

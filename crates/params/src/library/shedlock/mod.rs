@@ -10,7 +10,8 @@ pub(super) mod caveats;
 pub(super) mod syntax;
 
 use locksim_model::protocol::{
-    ClientConnection, ClientRules, KeyClientRules, RenewalRetry, RequestTimeout, Transport,
+    ClientConnection, ClientRules, KeyClientRules, RenewalRetry, RequestTimeout, StaleGrant,
+    Transport,
 };
 use locksim_model::{Duration, Service, ServiceKind, Setup, Workload, WorkloadKind};
 
@@ -53,7 +54,7 @@ impl Settings {
         }
         setup.client_rules = ClientRules::Keys(KeyClientRules {
             renewal_delay: Duration::from_millis(100),
-            checks_validity: false,
+            stale_grant: StaleGrant::Accepted,
             ..KeyClientRules::STANDARD
         });
     }

@@ -10,7 +10,6 @@ use locksim_analysis::run::DelayedMessage;
 use locksim_analysis::sort::CompactSort as _;
 use locksim_analysis::{Run, annotate};
 use locksim_model::event::{LockEndReason, Write};
-use locksim_model::fact::Lease;
 use locksim_model::{ClientId, Duration, Route, Setup, Time};
 
 use super::{Importance, InFlightMessage, Keyframe, KeyframeKind};
@@ -18,7 +17,7 @@ use crate::text::{
     NarrationStyle, describe_event, intro_caption, never_acquires_clause, token_or_version,
 };
 
-/// The maximum number of keyframes for a scheduled job or a leader election.
+/// The maximum number of keyframes in one episode of a scheduled job or a leader election.
 ///
 /// Two kinds of event get a keyframe even past this limit: the first write that causes a violation,
 /// and clients working at the same time.
@@ -34,13 +33,20 @@ pub fn select_keyframes(run: &Run) -> Vec<Keyframe> {
     // Captions normally cover only the events that decide the outcome. Client A cannot know which
     // events those are, so the client view describes every step instead.
     let style = if run.is_client_view { NarrationStyle::Log } else { NarrationStyle::Caption };
+    let mut later_faults = run.chosen_faults().skip(1).peekable();
+    let mut episode_start = 0;
     for annotated in annotate(run) {
         let Some(caption) = describe_event(&annotated, style, run) else { continue };
-        let is_full = keyframes.len() >= MAX_KEYFRAMES
+        // A further fault begins a new episode, whose captions may repeat those of the last.
+        while later_faults.next_if(|fault| fault.event <= annotated.event).is_some() {
+            episode_start = keyframes.len();
+        }
+        let episode = &keyframes[episode_start..];
+        let is_full = episode.len() >= MAX_KEYFRAMES
             && Some(annotated.event) != violation
             && !matches!(annotated.annotation, Annotation::WorkOverlap(_));
         if !run.is_recurring()
-            || (!is_full && keyframes.iter().all(|existing| existing.caption != caption))
+            || (!is_full && episode.iter().all(|existing| existing.caption != caption))
         {
             keyframes.push(classify(
                 Keyframe { event: Some(annotated.event), ..Keyframe::new(annotated.at, caption) },
@@ -74,9 +80,9 @@ fn extend_expiries(keyframes: &mut [Keyframe], run: &Run) {
         if keyframe.kind == KeyframeKind::LeaseExpiry
             && let Some(tenure) = run.tenure_at(keyframe.at)
             && tenure.lease_expired_at <= keyframe.at + EPSILON
-            && let Some(Lease { client, server, .. }) =
-                tenure.end.and_then(|end| Some(end.period?.lease))
-            && let Some(deadline) = run.trace.causes.deadline_at(client, server, keyframe.at)
+            && let Some(lease) = tenure.end.and_then(|end| Some(end.period?.lease))
+            && let Some(deadline) =
+                run.trace.causes.deadline_at(lease.owner(), lease.server, keyframe.at)
             && deadline <= next
         {
             keyframe.to = keyframe.to.max(deadline);

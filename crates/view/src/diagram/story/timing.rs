@@ -11,15 +11,25 @@ use crate::text::{VerdictStep, uneventful_tenures_caption};
 const LONG_STORY: usize = 12;
 /// The number of keyframes above which major ones are dropped too, if their kind repeats.
 const VERY_LONG_STORY: usize = 20;
+/// The number by which each fault after the first raises [`LONG_STORY`].
+const KEYFRAMES_PER_FAULT: usize = 4;
 /// The width of the reference axis used to measure distances between keyframes, in pixels.
 const AXIS_WIDTH: f64 = 1_000.0;
 
 /// Schedules keyframes for playback, after merging or dropping those that are too many.
 pub fn schedule(run: &Run, mut keyframes: Vec<Keyframe>, steps: &[VerdictStep]) -> Story {
-    if keyframes.len() > LONG_STORY {
+    let later_faults = run.chosen_faults().skip(1).count();
+    let long_story = (LONG_STORY + KEYFRAMES_PER_FAULT * later_faults).min(VERY_LONG_STORY);
+    if keyframes.len() > long_story {
         merge_tenures(&mut keyframes);
     }
-    while let Some(index) = least_important(&keyframes) {
+    // With a single fault, what is left after dropping keyframes still shows it.
+    let is_pinned = |keyframe: &Keyframe| {
+        let mut events = (steps.iter().map(|step| step.event))
+            .chain(run.trace.causes.effects().map(|fault| fault.event));
+        later_faults > 0 && events.any(|event| keyframe.event == Some(event))
+    };
+    while let Some(index) = least_important(&keyframes, long_story, &is_pinned) {
         keyframes.remove(index);
     }
     for step in steps {
@@ -48,23 +58,30 @@ fn keyframe_of_step<'a>(
     keyframes.iter_mut().filter(shows_step).min_by_key(distance)
 }
 
-/// Returns the keyframe to drop, if there are too many.
-fn least_important(keyframes: &[Keyframe]) -> Option<usize> {
-    if keyframes.len() <= LONG_STORY {
+/// Returns the keyframe to drop, if there are more than `long_story`.
+fn least_important(
+    keyframes: &[Keyframe],
+    long_story: usize,
+    is_pinned: &dyn Fn(&Keyframe) -> bool,
+) -> Option<usize> {
+    if keyframes.len() <= long_story {
         return None;
     }
     let droppable = [Importance::Minor, Importance::Normal].into_iter().find_map(|importance| {
         keyframes.iter().position(|keyframe| {
-            keyframe.importance == importance && keyframe.kind != KeyframeKind::Tenure
+            keyframe.importance == importance
+                && keyframe.kind != KeyframeKind::Tenure
+                && !is_pinned(keyframe)
         })
     });
     if droppable.is_some() || keyframes.len() <= VERY_LONG_STORY {
         return droppable;
     }
     // The third keyframe of any kind, unless it is the last of all.
-    (0..keyframes.len() - 1).find(|&index| {
+    let repeats = (0..keyframes.len() - 1).filter(|&index| {
         keyframes[..index].iter().filter(|other| other.kind == keyframes[index].kind).count() >= 2
-    })
+    });
+    repeats.min_by_key(|&index| is_pinned(&keyframes[index]))
 }
 
 /// Times the movement of each keyframe, so that it ends when the previous caption has had its time.

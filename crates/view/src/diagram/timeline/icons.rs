@@ -3,7 +3,7 @@
 use locksim_analysis::run::ServiceFaultKind;
 use locksim_model::ClientId;
 
-use super::drawing::{Drawing, Layer, circle, line, round_rect, shape, text};
+use super::drawing::{Drawing, Layer, circle, line, polygon, round_rect, shape, text};
 use crate::diagram::geometry::{Point, Rect};
 use crate::diagram::metrics::text_width;
 use crate::diagram::palette::{ColorRole, Shade};
@@ -27,6 +27,12 @@ pub fn clock(center: Point) -> Drawing {
 pub fn check_mark(center: Point) -> Drawing {
     let mark = [center.offset(-3.5, 0.0), center.offset(-1.0, 2.8), center.offset(3.5, -2.8)];
     ring(center, 7.0) + line(Layer::Top, &mark, Stroke::new(ColorRole::Foreground, 1.8))
+}
+
+/// Draws the start symbol at which a client's new process begins.
+pub fn restart(center: Point) -> Drawing {
+    let corners = [center.offset(-2.5, -4.0), center.offset(4.0, 0.0), center.offset(-2.5, 4.0)];
+    ring(center, 7.0) + polygon(Layer::Top, &corners, Style::fill(ColorRole::Foreground))
 }
 
 pub fn service_fault(kind: ServiceFaultKind, center: Point) -> Drawing {

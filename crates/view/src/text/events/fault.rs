@@ -1,6 +1,8 @@
 //! Describes faults that affect a client.
 
-use locksim_analysis::annotation::{FaultAnnotation, PausePhase, Reachability, ResumeState};
+use locksim_analysis::annotation::{
+    FaultAnnotation, PausePhase, Reachability, RestartState, ResumeState,
+};
 use locksim_analysis::run::DelayedMessage;
 use locksim_model::event::DisconnectionCause;
 use locksim_model::fault::{ClockDirection, Ppm};
@@ -23,7 +25,18 @@ impl Narrator<'_> {
                 format!("Client {me} pauses for {}.", format_exact(duration))
             }
             FaultAnnotation::Resumed(_) => format!("Client {me} resumes."),
-            FaultAnnotation::Crashed { .. } => format!("Client {me} crashes and does not restart."),
+            FaultAnnotation::Crashed { downtime: None, .. } => {
+                format!("Client {me} crashes and does not restart.")
+            }
+            FaultAnnotation::Crashed { downtime: Some(downtime), .. } => {
+                format!("Client {me} crashes and is down for {}.", format_exact(downtime))
+            }
+            FaultAnnotation::Restarted(RestartState::UpdateComplete) => {
+                format!("Client {me} restarts. Its update is already complete.")
+            }
+            FaultAnnotation::Restarted(RestartState::Fresh | RestartState::BlockedByOldLock) => {
+                format!("Client {me} restarts as a new process, which remembers nothing.")
+            }
             FaultAnnotation::Hung => format!("{me}’s work hangs, but its library does not notice."),
             FaultAnnotation::ReleaseFailed { keeps_lock } => {
                 let result = if !keeps_lock {
@@ -110,31 +123,14 @@ impl Narrator<'_> {
                     format!("Client {me} pauses again for {}.", format_duration(duration))
                 }
             },
-            FaultAnnotation::Resumed(state) => match state {
-                ResumeState::Waiting => return None,
-                ResumeState::Done | ResumeState::AboutToAbort { .. } => {
-                    format!("Client {me} resumes.")
-                }
-                ResumeState::LossDetected => {
-                    format!("Client {me} resumes and learns that it has lost the lock.")
-                }
-                ResumeState::UnawareOfLoss => {
-                    format!("Client {me} resumes, believing it still holds the lock.")
-                }
-                ResumeState::ExpiredButHeld if self.setup.profile().is_timed_by_waiters() => {
-                    format!("Client {me} resumes before any waiter notices the expired lease.")
-                }
-                ResumeState::ExpiredButHeld => {
-                    format!("Client {me} resumes before {service} notices the expired lease.")
-                }
-                ResumeState::LeaseValid => {
-                    format!("Client {me} resumes while its lock is still valid.")
-                }
-            },
-            FaultAnnotation::Crashed { has_lock: true } => {
+            FaultAnnotation::Resumed(state) => self.caption_resume(me, state)?,
+            FaultAnnotation::Crashed { has_lock: true, .. } => {
                 format!("Client {me} crashes while holding the lock.")
             }
-            FaultAnnotation::Crashed { has_lock: false } => format!("Client {me} crashes."),
+            FaultAnnotation::Crashed { has_lock: false, .. } => format!("Client {me} crashes."),
+            FaultAnnotation::Restarted(RestartState::BlockedByOldLock) => {
+                format!("Client {me} restarts, but its old process still has the lock.")
+            }
             FaultAnnotation::ShutDown { releases: true } => format!("Client {me} shuts down."),
             FaultAnnotation::MessageDelayed { is_grant: true, .. }
             | FaultAnnotation::PartitionHealed { .. } => {
@@ -155,6 +151,7 @@ impl Narrator<'_> {
             }
             FaultAnnotation::Hung
             | FaultAnnotation::HangEnded
+            | FaultAnnotation::Restarted(_)
             | FaultAnnotation::Reconnected
             | FaultAnnotation::ReleaseFailed { .. }
             | FaultAnnotation::ShutDown { .. }
@@ -185,6 +182,31 @@ impl Narrator<'_> {
             }
             FaultAnnotation::ClockChanged { direction, by, .. } => {
                 format!("{me}’s clock is set {} by {}.", direction.keyword(), format_duration(by))
+            }
+        })
+    }
+
+    fn caption_resume(&self, me: ClientId, state: ResumeState) -> Option<String> {
+        let service = self.service_text.name;
+        Some(match state {
+            ResumeState::Waiting => return None,
+            ResumeState::Done | ResumeState::AboutToAbort { .. } => {
+                format!("Client {me} resumes.")
+            }
+            ResumeState::LossDetected => {
+                format!("Client {me} resumes and learns that it has lost the lock.")
+            }
+            ResumeState::UnawareOfLoss => {
+                format!("Client {me} resumes, believing it still holds the lock.")
+            }
+            ResumeState::ExpiredButHeld if self.setup.profile().is_timed_by_waiters() => {
+                format!("Client {me} resumes before any waiter notices the expired lease.")
+            }
+            ResumeState::ExpiredButHeld => {
+                format!("Client {me} resumes before {service} notices the expired lease.")
+            }
+            ResumeState::LeaseValid => {
+                format!("Client {me} resumes while its lock is still valid.")
             }
         })
     }

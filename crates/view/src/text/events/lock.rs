@@ -134,6 +134,9 @@ impl Narrator<'_> {
                 "{me}’s request is denied because {me} already holds the lock. {service} granted it \
                  earlier, but {me} never learned of it."
             ),
+            AcquireFailure::HeldByPredecessor => format!(
+                "{me}’s request is denied because its previous process still holds the lock."
+            ),
             AcquireFailure::TooLate => format!(
                 "Client {me} was granted the lock, but learns of it only after the lease has expired, \
                  so {me} does not use it."

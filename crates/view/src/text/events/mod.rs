@@ -10,7 +10,10 @@ mod tenure;
 mod work;
 
 use locksim_analysis::Run;
-use locksim_analysis::annotation::{AnnotatedEvent, Annotation, Repetition};
+use locksim_analysis::annotation::{
+    AnnotatedEvent, Annotation, Repetition, StorageAnnotation, TenureAnnotation, WriteAcceptance,
+    WriteRejection,
+};
 use locksim_analysis::run::Overlap;
 use locksim_model::event::Token;
 use locksim_model::{
@@ -40,6 +43,7 @@ pub fn describe_event(event: &AnnotatedEvent, style: NarrationStyle, run: &Run) 
         setup,
         params: run.params(),
         at: event.at,
+        replaced_client: replaced_client(event, run),
         service_text: service_text(setup.service.kind()),
     };
     match style {
@@ -49,11 +53,29 @@ pub fn describe_event(event: &AnnotatedEvent, style: NarrationStyle, run: &Run) 
     }
 }
 
+/// Returns the client that `event` names, if the event is about one of its previous processes.
+fn replaced_client(event: &AnnotatedEvent, run: &Run) -> Option<ClientId> {
+    let client = match event.annotation {
+        Annotation::Tenure(_, TenureAnnotation::LockDelayBegan { .. }) => return None,
+        Annotation::Tenure(client, _)
+        | Annotation::Storage(StorageAnnotation::WriteBlocked(client, _)) => client,
+        Annotation::Storage(
+            StorageAnnotation::Accepted(WriteAcceptance { write, .. })
+            | StorageAnnotation::Rejected(WriteRejection { write, .. }),
+        ) => write.client,
+        _ => return None,
+    };
+    let is_replaced = run.concerns_replaced_process(run.trace.events.get(event.event)?, client);
+    if is_replaced { Some(client) } else { None }
+}
+
 /// The context needed to describe an event.
 struct Narrator<'a> {
     setup: &'a Setup,
     params: &'a Params,
     at: Time,
+    /// The client whose previous process the event is about, if any.
+    replaced_client: Option<ClientId>,
     service_text: &'static ServiceText,
 }
 
@@ -63,9 +85,19 @@ impl Narrator<'_> {
             Annotation::Lock(me, lock) => self.log_lock(*me, *lock),
             Annotation::Work(me, work) => self.log_work(*me, work),
             Annotation::Fault(me, fault) => self.log_fault(*me, fault),
-            Annotation::Tenure(client, tenure) => self.log_tenure(*client, tenure),
+            Annotation::Tenure(client, tenure) => {
+                self.log_tenure(*client, tenure) + &self.previous_process_note()
+            }
             Annotation::Server(server, change) => self.log_server(*server, *change),
-            Annotation::Storage(access) => self.log_storage(*access),
+            // That sentence names the process itself.
+            Annotation::Storage(access @ StorageAnnotation::Accepted(accepted))
+                if accepted.write.period.is_none() =>
+            {
+                self.log_storage(*access)
+            }
+            Annotation::Storage(access) => {
+                self.log_storage(*access) + &self.previous_process_note()
+            }
             Annotation::WorkOverlap(overlap) => self.describe_overlap(overlap),
             Annotation::Repetition(repeat) => describe_repeat(*repeat),
             Annotation::StepsOmitted => {
@@ -73,6 +105,13 @@ impl Narrator<'_> {
             }
             Annotation::Truncated => "The run is truncated here, so the rest is unknown.".into(),
         }
+    }
+
+    /// Returns a sentence that starts with a space if the event is about a previous process, and
+    /// otherwise an empty string.
+    fn previous_process_note(&self) -> String {
+        let note = |client| format!(" This concerns {client}’s previous process.");
+        self.replaced_client.map(note).unwrap_or_default()
     }
 
     fn describe_overlap(&self, overlap: &Overlap) -> String {

@@ -56,6 +56,9 @@ impl Narrator<'_> {
                 Some(election) => election.leader_lost.into(),
                 None => format!("{service} loses its leader."),
             },
+            ServerAnnotation::ElectedInOutage => {
+                "The election ends, but the outage goes on.".into()
+            }
             ServerAnnotation::LeaderElected { .. } | ServerAnnotation::OutageEnded => {
                 match &self.service_text.election {
                     Some(election) => election.leader_elected.into(),
@@ -161,6 +164,7 @@ impl Narrator<'_> {
             ServerAnnotation::LeaderLost => {
                 format!("{service} loses its leader and stops responding.")
             }
+            ServerAnnotation::ElectedInOutage => self.log_server(server, annotation),
             ServerAnnotation::LeaderElected { lock_survived } => {
                 let effect = if lock_survived { " The lock is preserved." } else { "" };
                 format!("A new leader takes over.{effect}")

@@ -1,8 +1,8 @@
 //! Describes storage events.
 
 use locksim_analysis::annotation::{StorageAnnotation, WriteAcceptance, WriteRejection};
-use locksim_model::StorageCheckKind;
 use locksim_model::event::{RejectReason, Write, WriteBlockReason};
+use locksim_model::{Generation, StorageCheckKind};
 
 use super::Narrator;
 use crate::text::phrases::describe_rejection;
@@ -56,6 +56,9 @@ impl Narrator<'_> {
             Some(writer) => format!("It replaces {writer}’s line, which {client} never read."),
             None => format!("It adds {client}’s line to the file."),
         };
+        if self.replaced_client.is_some() {
+            return format!("Storage accepts the write of {client}’s previous process. {effect}");
+        }
         format!("Storage accepts {client}’s write{caveat}. {effect}")
     }
 
@@ -66,6 +69,12 @@ impl Narrator<'_> {
                 format!("Client {id} sends a duplicate of the email.")
             }
             (Some(period), _) => format!("Client {id} sends the email for job {period}."),
+            (_, None) if self.replaced_client.is_some() => {
+                format!("The write of {id}’s previous process finally arrives.")
+            }
+            (_, Some(victim)) if victim == id && accepted.write.generation != Generation::FIRST => {
+                format!("Client {id} overwrites a write that it has not read.")
+            }
             (_, Some(victim)) if accepted.is_slow => {
                 format!("{id}’s write finally arrives and overwrites {victim}’s.")
             }

@@ -43,6 +43,9 @@ impl Narrator<'_> {
             }
             TenureAnnotation::Queued(None) => format!("Client {client} joins the queue."),
             TenureAnnotation::Granted(grant) => self.log_grant(client, grant),
+            TenureAnnotation::Inherited => {
+                format!("{client}’s new process has the same identity, so it takes over the lock.")
+            }
             TenureAnnotation::Ended(end) => self.log_tenure_end(client, end),
             TenureAnnotation::UnlockIneffective { wrong_connection: true } => {
                 format!(
@@ -115,6 +118,7 @@ impl Narrator<'_> {
     ) -> Option<String> {
         Some(match *annotation {
             TenureAnnotation::Granted(grant) => self.caption_grant(client, grant)?,
+            TenureAnnotation::Inherited => self.log_tenure(client, annotation),
             TenureAnnotation::Ended(end) => self.caption_tenure_end(client, end)?,
             TenureAnnotation::LockDelayBegan { until } => format!(
                 "{} withholds the lock for {} in case {client} is still writing.",

@@ -26,6 +26,11 @@ pub fn waiting_client(duration: Option<Duration>) -> LabelVariants {
     }
 }
 
+/// Labels a restarted client that waits for the lock of its previous process.
+pub fn waiting_for_old_lock() -> String {
+    "waits for its old lock".into()
+}
+
 /// Labels a job's timer that fires `skew` after that of the first client.
 pub fn late_timer(skew: Duration) -> LabelVariants {
     let skew = format_duration(skew);
@@ -139,6 +144,11 @@ pub fn client_exit(run: &Run, client: &ClientAttempt) -> LabelVariants {
     }
     variants.extend([exit, what.into()]);
     variants
+}
+
+/// Labels the start of a client's new process.
+pub fn client_restart(client: ClientId) -> LabelVariants {
+    vec![format!("{client} restarts"), "restarts".into()]
 }
 
 /// Labels the point at which a client stops its work, or stops waiting for the lock.

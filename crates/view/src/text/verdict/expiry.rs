@@ -3,7 +3,7 @@
 use locksim_analysis::explanation::{ExpiryCause, ExpiryTimer, ExpiryTiming, ReleaseRetries};
 use locksim_model::event::DisconnectionCause;
 use locksim_model::protocol::RenewalRetry;
-use locksim_model::{ClientId, FaultKind};
+use locksim_model::{ClientId, FaultKind, OutageMode};
 
 use super::VerdictWriter;
 use crate::text::faults::fault_noun;
@@ -32,6 +32,8 @@ impl VerdictWriter<'_> {
         let reason = self.lapse(holder, cause, timer);
         let runs_next_job =
             self.run.workload().is_scheduled() && self.run.trace.outcome.missed == 0;
+        // Another fault may have silenced the holder, and the outage is then beside the point.
+        let is_outage = |kind| timer.is_in_outage && OutageMode::from_kind(kind).is_some();
         let step = match (cause, timer.restarted_by.map(fault_noun), timer.waiter) {
             (FaultPlusWork { .. } | LateGrant { .. }, ..) => reason,
             (ReplacedSession, ..) => format!("{reason}, whose {lease} lease expires"),
@@ -57,14 +59,14 @@ impl VerdictWriter<'_> {
             }
             (ReleaseLost(_), ..) => format!("{reason}, so the lock stays held until {expires}"),
             (NoReleaseOnCancel, ..) => format!("{reason}. The lock stays held until {expires}"),
-            (Silenced(_), ..)
-                if timer.is_in_outage && self.setup.profile().is_timed_by_waiters() =>
+            (Silenced(kind), ..)
+                if is_outage(kind) && self.setup.profile().is_timed_by_waiters() =>
             {
                 format!(
                     "the other clients’ timers keep running during the outage, so to them, {holder}’s {lease} lease expires"
                 )
             }
-            (Silenced(_), ..) if timer.is_in_outage => {
+            (Silenced(kind), ..) if is_outage(kind) => {
                 format!("{reason}, so {holder}’s {lease} lease is gone before the outage ends")
             }
             (NotReleased | ExitBeforeGrant, ..) => {
@@ -110,7 +112,7 @@ impl VerdictWriter<'_> {
             Silenced(FaultKind::SplitBrain) => {
                 format!("{holder}’s renewals do not reach the new primary")
             }
-            Silenced(_) if timer.is_in_outage => {
+            Silenced(kind) if timer.is_in_outage && OutageMode::from_kind(kind).is_some() => {
                 format!("leases keep running while {} is down", self.service.backend)
             }
             Silenced(_) => format!("no renewal from {holder} succeeds in time"),

@@ -4,37 +4,41 @@ use std::ops::RangeInclusive;
 
 use locksim_analysis::assumption::Assumption;
 use locksim_analysis::explanation::{
-    Explanation, Headline, LeaderCondition, Note, Step, StepKind, Tone,
+    Explanation, Headline, IntervalSummary, LeaderCondition, Note, StepKind, Tone,
 };
+use locksim_analysis::run::Overlap;
 use locksim_model::event::Period;
-use locksim_model::{ClientId, WorkloadKind};
+use locksim_model::{ClientId, Duration, WorkloadKind};
 
 use super::VerdictWriter;
+use crate::text::capitalize;
 use crate::text::names::join_clients;
 use crate::text::phrases::{
-    format_approx, format_duration, format_times, join_possessives, never_acquires_clause,
-    spell_count, spell_number,
+    format_approx, format_times, join_possessives, never_acquires_clause, spell_count, spell_number,
 };
 
 impl VerdictWriter<'_> {
     /// Returns the headline of a run, in words that also convey its tone.
     pub(super) fn title(&self, explanation: &Explanation) -> String {
         use Headline::*;
-        let keeps_lock =
-            |step: &Step| matches!(step.kind, StepKind::LockKept(..)) && step.kind.is_luck();
+        let keeps_lock = |kind: &StepKind| matches!(kind, StepKind::LockKept(..)) && kind.is_luck();
         let suffix = match (explanation.tone, &explanation.headline) {
             (Some(Tone::Luck), NothingLost | DataSafe(_) | JobsDone | LeaderRemains(_)) => {
                 ", but only by luck"
             }
-            (Some(Tone::Luck), _) if explanation.chain.steps.iter().any(keeps_lock) => {
+            (Some(Tone::Luck), _)
+                if explanation.episodes.iter().any(|chain| chain.has(keeps_lock)) =>
+            {
                 ", and the lock survives only by luck"
             }
             (Some(Tone::Luck), _) if self.run.workload().is_scheduled() => {
                 ", and only luck prevents a duplicate"
             }
             (Some(Tone::Luck), _) => ", and only luck prevents a lost write",
-            (Some(Tone::Safe), LateWrite(_)) => ", but nobody else could have run the job",
-            (Some(Tone::Safe), NoLeader(_) | LateCandidate(..) | NoProgress(_)) => {
+            (Some(Tone::Safe), LateWrite(_) | LateEmails(_)) => {
+                ", but nobody else could have run the job"
+            }
+            (Some(Tone::Safe), NoLeader(_) | NoLeaderLeft | LateCandidate(..) | NoProgress(_)) => {
                 ", but nothing is lost"
             }
             (None, Unknown) | (Some(Tone::Safe | Tone::Failure), _) => "",
@@ -60,7 +64,7 @@ impl VerdictWriter<'_> {
     }
 
     /// Returns what fails to happen to the emails of `jobs`.
-    fn missing_step(&self, jobs: RangeInclusive<Period>) -> &'static str {
+    pub(super) fn missing_step(&self, jobs: RangeInclusive<Period>) -> &'static str {
         let mut runs = self
             .run
             .attempts()
@@ -68,20 +72,30 @@ impl VerdictWriter<'_> {
         if runs.any(|attempt| attempt.write_sent_at.is_some()) { "delivered" } else { "sent" }
     }
 
-    fn missed_jobs(&self, first: Period, last: Period) -> String {
+    fn missed_jobs(&self, first: Period, last: Period, gap: Duration) -> String {
         let count = last.number() - first.number() + 1;
-        let period = self.setup.workload.period().unwrap_or_default();
-        let time = format_duration(period * count.into());
+        let time = format_approx(gap);
         // Without a later email, the count would only say where the simulation stops.
         if self.run.accepted_writes.iter().any(|email| email.write.period > Some(last)) {
             format!(
-                "The job does not run for {time}, so {} emails are never {}",
-                spell_count(count),
+                "{} emails are never {}, so none arrives for {time}",
+                capitalize(&spell_count(count)),
                 self.missing_step(first..=last)
             )
         } else {
             format!("No email arrives for at least {time}")
         }
+    }
+
+    fn single_overlap(&self, overlap: &Overlap) -> String {
+        let subject = if self.run.workload().is_scheduled() {
+            format!("{} jobs", join_possessives(&overlap.clients))
+        } else {
+            format!("Leaders {}", join_clients(&overlap.clients))
+        };
+        let is_endless = self.setup.has_unaware_leaders() && self.run.trace.end <= overlap.span.to;
+        let bound = if is_endless { "at least " } else { "" };
+        format!("{subject} overlap for {bound}{}", format_approx(overlap.span.duration()))
     }
 
     /// Returns a headline without its final period.
@@ -100,17 +114,14 @@ impl VerdictWriter<'_> {
                 )
             }
             Headline::Duplicate(count) => format!("The email is sent {}", format_times(*count)),
-            Headline::WorkOverlap(overlap) => {
-                let subject = if workload.is_scheduled() {
-                    format!("{} jobs", join_possessives(&overlap.clients))
-                } else {
-                    format!("Leaders {}", join_clients(&overlap.clients))
-                };
-                let is_endless =
-                    self.setup.has_unaware_leaders() && self.run.trace.end <= overlap.span.to;
-                let bound = if is_endless { "at least " } else { "" };
-                format!("{subject} overlap for {bound}{}", format_approx(overlap.span.duration()))
+            Headline::Duplicates(count) => {
+                format!("{} emails are sent more than once", capitalize(&spell_number(*count)))
             }
+            Headline::WorkOverlaps(overlaps) => {
+                let subject = if workload.is_scheduled() { "Jobs" } else { "Leaders" };
+                format!("{subject} overlap {}", describe_intervals(*overlaps))
+            }
+            Headline::WorkOverlap(overlap) => self.single_overlap(overlap),
             Headline::LeaseOverlap(clients) if self.run.stale_holder().is_some() => {
                 format!("{} that they hold the lock", clients_do(clients, "both believe"))
             }
@@ -123,6 +134,9 @@ impl VerdictWriter<'_> {
                     join_possessives(clients),
                     if clients.len() > 1 { "emails arrive" } else { "email arrives" }
                 )
+            }
+            Headline::LateEmails(count) => {
+                format!("{} emails arrive without the lock", capitalize(&spell_number(*count)))
             }
             Headline::LateWrite(clients) => format!("{} late", clients_do(clients, "write")),
             Headline::SavedByLockDelay => "Nothing is lost, thanks to the lock-delay".into(),
@@ -147,7 +161,10 @@ impl VerdictWriter<'_> {
             Headline::JobMissed(job) => {
                 format!("Job {job}’s email is never {}", self.missing_step(*job..=*job))
             }
-            Headline::JobsMissed(first, last) => self.missed_jobs(*first, *last),
+            Headline::JobsMissed(first, last, gap) => self.missed_jobs(*first, *last, *gap),
+            Headline::ManyJobsMissed(count) => {
+                format!("{} emails never arrive", capitalize(&spell_count(*count)))
+            }
             Headline::Stepdown { clients, condition } => {
                 let when = match condition {
                     LeaderCondition::Healthy => "while healthy",
@@ -156,11 +173,12 @@ impl VerdictWriter<'_> {
                 };
                 format!("{} down {when}", clients_do(clients, "step"))
             }
-            Headline::NoLeader(time) => format!("No leader for {}", format_approx(*time)),
+            Headline::NoLeader(gaps) => format!("No leader {}", describe_intervals(*gaps)),
+            Headline::NoLeaderLeft => "No candidate is left to lead".into(),
             Headline::LateCandidate(client, time) => {
                 format!("Client {client} waits for {} without a leader", format_approx(*time))
             }
-            Headline::NoProgress(time) => format!("No progress for {}", format_approx(*time)),
+            Headline::NoProgress(gaps) => format!("No progress {}", describe_intervals(*gaps)),
             Headline::LeaderChanges(client) => format!("Client {client} takes over"),
             Headline::LeaderRemains(client) => format!("Client {client} remains leader"),
             Headline::JobsDone => "Each email arrives once".into(),
@@ -178,6 +196,15 @@ impl VerdictWriter<'_> {
             Headline::NothingLost => "Nothing is lost".into(),
             Headline::Unknown => "The outcome is unknown".into(),
         }
+    }
+}
+
+/// Returns "for 5 s" or "twice, for 11 s in all".
+fn describe_intervals(IntervalSummary { count, total }: IntervalSummary) -> String {
+    let total = format_approx(total);
+    match count {
+        1 => format!("for {total}"),
+        _ => format!("{}, for {total} in all", format_times(count)),
     }
 }
 

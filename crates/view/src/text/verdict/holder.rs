@@ -2,14 +2,14 @@
 //! returns text that still needs its initial capital and its final period.
 
 use locksim_analysis::explanation::{
-    Leeway, LockEnd, LockHazard, Progress, Protection, ReleaseRetries,
+    ExpiryCause, Leeway, LockEnd, LockHazard, Progress, Protection, ReleaseRetries,
 };
 use locksim_analysis::run::NEVER;
 use locksim_model::causes::ObservedFault;
 use locksim_model::protocol::Protocol;
 use locksim_model::protocol::Transport;
 
-use locksim_model::{ClientId, Extent, FaultKind, OutageMode, Target};
+use locksim_model::{ClientId, Duration, EventKind, Extent, Fault, FaultKind, OutageMode, Target};
 
 use super::expiry::lost_release;
 use super::{VerdictWriter, sentence};
@@ -23,8 +23,32 @@ use crate::text::services::{ReleaseText, clock_clause, release_text};
 impl VerdictWriter<'_> {
     /// Describes a fault as it turned out, which is more specific than how it was configured.
     pub(super) fn observed_fault(&self, observed: &ObservedFault) -> String {
-        let ObservedFault { mut fault, span, topic, .. } = *observed;
-        let amount = format_duration(fault.extent.amount().unwrap_or_default());
+        self.effect(observed) + self.in_all(observed)
+    }
+
+    /// Returns the words that mark a duration as the total of several faults, if it is.
+    fn in_all(&self, observed: &ObservedFault) -> &'static str {
+        let sharing = self.run.trace.causes.faults.iter().filter(|other| other.id == observed.id);
+        let timed = sharing.filter(|other| other.fault.extent.duration().is_some());
+        if timed.count() > 1 && observed.span.to != NEVER { " in all" } else { "" }
+    }
+
+    /// Returns how long a fault lasts. A pause or a hang that a restart cuts short keeps its duration,
+    /// because its process has not lived to see either end.
+    fn duration(&self, observed: &ObservedFault) -> Duration {
+        let is_restart = |end: usize| self.run.trace.events[end].kind == EventKind::Restarted;
+        if observed.end_event.is_some_and(is_restart) && !observed.fault.kind.ends_process() {
+            return observed.fault.duration();
+        }
+        observed.span.duration()
+    }
+
+    fn effect(&self, observed: &ObservedFault) -> String {
+        let ObservedFault { id, mut fault, span, topic, .. } = *observed;
+        let amount = format_duration(match fault.kind {
+            FaultKind::Delay => self.run.trace.causes.total_delay(id),
+            _ => fault.extent.amount().unwrap_or_default(),
+        });
         if let (Target::Message(client, route), Some(topic)) = (fault.target, topic) {
             let message = message_name(client, route, topic, self.setup);
             return match fault.extent {
@@ -68,7 +92,7 @@ impl VerdictWriter<'_> {
             }
             (kind, ..) => {
                 if kind != FaultKind::Delay && fault.extent.duration().is_some() {
-                    fault = fault.with_amount(span.duration());
+                    fault = fault.with_amount(self.duration(observed));
                 }
                 fault_clause(&fault, self.setup)
             }
@@ -100,7 +124,7 @@ impl VerdictWriter<'_> {
             _ if workload.is_leader() => format!("Leader {holder}"),
             Progress::Acquired => format!("{holder} acquires the lock, then"),
             Progress::Working | Progress::Checked => format!("{holder} {start}, then"),
-            Progress::Started => holder.to_string(),
+            Progress::Started | Progress::Exited => holder.to_string(),
             Progress::Wrote => format!("{holder} {write}, then"),
         }
     }
@@ -125,7 +149,12 @@ impl VerdictWriter<'_> {
                     .map(|work| format!(". {holder}’s work takes {}", format_duration(work)));
                 let left = lease_left
                     .map(|left| format!(". Only {} of the lease is left", format_duration(left)));
+                // Beside other restarts, a reader would expect one here too.
+                let is_final = fault.fault.kind.ends_process()
+                    && !fault.fault.restarts_client()
+                    && self.setup.faults.iter().any(Fault::restarts_client);
                 self.fault_of_holder(holder, &fault, progress, stops_renewals)
+                    + if is_final { ". It does not restart" } else { "" }
                     + write
                     + &work.unwrap_or_default()
                     + &left.unwrap_or_default()
@@ -161,7 +190,8 @@ impl VerdictWriter<'_> {
     ) -> String {
         let fault = self.observed_fault(observed);
         let subject = self.holder_that(holder, progress);
-        let duration = nowrap_duration(&format_exact(observed.span.duration()));
+        let duration =
+            nowrap_duration(&format_exact(self.duration(observed))) + self.in_all(observed);
         let renewal = |text: &str| if stops_renewals { text.to_string() } else { String::new() };
         let has_lease = self.setup.profile().has_lease();
         let owes_email = self.run.workload().is_scheduled() && progress != Progress::Wrote;
@@ -171,6 +201,9 @@ impl VerdictWriter<'_> {
             || matches!(progress, Progress::Acquired | Progress::Working | Progress::Started);
 
         match observed.fault.kind {
+            _ if progress == Progress::Exited => {
+                format!("{fault}, while the lock that {holder} has left behind is still held")
+            }
             FaultKind::Pause if progress == Progress::Checked => {
                 let check = if has_lease {
                     "finds its lease valid"
@@ -184,7 +217,7 @@ impl VerdictWriter<'_> {
             FaultKind::Pause => {
                 format!("{subject} pauses for {duration}{}", renewal(" and cannot renew its lease"))
             }
-            FaultKind::Crash if owes_email => {
+            FaultKind::Crash if owes_email && progress != Progress::Requested => {
                 format!("{subject} crashes before it has sent the email")
             }
             FaultKind::Shutdown if owes_email => {
@@ -196,7 +229,9 @@ impl VerdictWriter<'_> {
             FaultKind::Crash if progress == Progress::Working && !is_leader => {
                 format!("{subject} crashes without writing or releasing the lock")
             }
-            FaultKind::Crash if progress == Progress::Requested => format!("{subject} crashes"),
+            FaultKind::Crash if progress == Progress::Requested => {
+                format!("{subject} crashes. Its request still wins the lock")
+            }
             FaultKind::Crash => format!("{subject} crashes while it holds the lock"),
             FaultKind::Shutdown => format!("{subject} is shut down"),
             FaultKind::Partition if stops_renewals && has_work_left => {
@@ -206,7 +241,8 @@ impl VerdictWriter<'_> {
                 "{holder} {}sends its {}, which the network delays by {}",
                 renewal("stops renewing when it "),
                 self.write_noun(),
-                format_duration(observed.fault.duration())
+                format_duration(self.run.trace.causes.total_delay(observed.id))
+                    + self.in_all(observed)
             ),
             FaultKind::SplitBrain
                 if !is_own || (!stops_renewals && progress == Progress::Acquired) =>
@@ -242,6 +278,13 @@ impl VerdictWriter<'_> {
 
         match end {
             LockEnd::Expired { cause, timer } => self.expiry(holder, cause, timer),
+            LockEnd::ExpiredAgain(ExpiryCause::Dead | ExpiryCause::NotReleased) => {
+                format!("as before, the lock stays held until {holder}’s lease expires")
+            }
+            LockEnd::ExpiredAgain(ExpiryCause::ReleaseLost(_)) => {
+                format!("as before, {holder}’s release fails, and its lease has to expire")
+            }
+            LockEnd::ExpiredAgain(_) => format!("as before, {holder}’s lease expires"),
             LockEnd::ServerClock => format!("{clock}, so {holder}’s {lease} lease expires early"),
             LockEnd::RivalClock(rival) => {
                 format!("{clock}, so to {rival}, {holder}’s {lease} lease has already expired")
@@ -281,10 +324,7 @@ impl VerdictWriter<'_> {
             LockEnd::Revoked(_) => {
                 format!("{holder}’s lock is revoked, say by an operator, and nobody tells {holder}")
             }
-            LockEnd::ConnectionClosed => format!(
-                "{holder}’s connection closes. {} lasts only as long as its connection, so {backend} frees it immediately",
-                capitalize(connection.lock)
-            ),
+            LockEnd::ConnectionClosed => self.closed_connection(holder),
             LockEnd::KeepaliveTimeout => format!(
                 "{} has no lease, so it stays held until {} closes the connection after {}",
                 connection.lock,
@@ -311,19 +351,7 @@ impl VerdictWriter<'_> {
                     format_approx(held)
                 )
             }
-            // A real connection may only hold the release back.
-            LockEnd::ReleasedLate(fault)
-                if self.setup.client_connection().transport != Transport::Ideal =>
-            {
-                format!(
-                    "{holder}’s release gets through only after the {}, in time for the next job",
-                    fault_noun(fault)
-                )
-            }
-            LockEnd::ReleasedLate(fault) => format!(
-                "{holder} keeps retrying its release, which gets through after the {}, in time for the next job",
-                fault_noun(fault)
-            ),
+            LockEnd::ReleasedLate(fault) => self.late_release(holder, fault),
             LockEnd::ReleasedEarly => {
                 format!("{holder} releases the lock before its write is committed")
             }
@@ -335,6 +363,53 @@ impl VerdictWriter<'_> {
                 )
             }
             LockEnd::ReleasedAtShutdown => format!("{holder} releases the lock as it exits"),
+        }
+    }
+
+    fn closed_connection(&self, holder: ClientId) -> String {
+        let (lock, backend) = (self.service.connection().lock, self.service.backend);
+        // Another fault can keep the news from the server.
+        if self.run.has_several_faults() {
+            return format!(
+                "{lock} lasts only as long as its connection, so {backend} frees it when it notices that {holder}’s connection has closed"
+            );
+        }
+        format!(
+            "{holder}’s connection closes. {} lasts only as long as its connection, so {backend} frees it immediately",
+            capitalize(lock)
+        )
+    }
+
+    fn late_release(&self, holder: ClientId, fault: FaultKind) -> String {
+        let fault = fault_noun(fault);
+        // A real connection may only hold the release back.
+        if self.setup.client_connection().transport != Transport::Ideal {
+            return format!(
+                "{holder}’s release gets through only after the {fault}, in time for the next job"
+            );
+        }
+        format!(
+            "{holder} keeps retrying its release, which gets through after the {fault}, in time for the next job"
+        )
+    }
+
+    fn longer_lease(&self, holder: ClientId, kind: FaultKind, renews: bool) -> String {
+        let (lease, backend, fault) = (self.lease(), self.service.backend, fault_noun(kind));
+        match (kind, renews) {
+            _ if OutageMode::from_kind(kind).is_some()
+                && matches!(self.setup.profile().protocol, Protocol::Sessions(_)) =>
+            {
+                format!(
+                    "the {lease} lease outlasts the outage, and {backend} also restarts every lease afterward"
+                )
+            }
+            (FaultKind::Pause, true) => format!(
+                "the {lease} lease outlasts the pause, and {holder} renews it after it resumes"
+            ),
+            (_, true) => {
+                format!("the {lease} lease outlasts the {fault}, and {holder} then renews it")
+            }
+            (_, false) => format!("the {lease} lease outlasts both the {fault} and the work"),
         }
     }
 
@@ -393,7 +468,7 @@ impl VerdictWriter<'_> {
         )
     }
 
-    fn protection(&self, holder: ClientId, protection: Protection) -> String {
+    pub(super) fn protection(&self, holder: ClientId, protection: Protection) -> String {
         let mechanisms = &self.service.mechanisms;
         let backend = self.service.backend;
         let connection = self.service.connection();
@@ -401,27 +476,7 @@ impl VerdictWriter<'_> {
         let lease = self.lease();
 
         match protection {
-            Protection::LongerLease { kind, renews } => {
-                let fault = fault_noun(kind);
-                match (kind, renews) {
-                    _ if OutageMode::from_kind(kind).is_some()
-                        && matches!(self.setup.profile().protocol, Protocol::Sessions(_)) =>
-                    {
-                        format!(
-                            "the {lease} lease outlasts the outage, and {backend} also restarts every lease afterward"
-                        )
-                    }
-                    (FaultKind::Pause, true) => format!(
-                        "the {lease} lease outlasts the pause, and {holder} renews it after it resumes"
-                    ),
-                    (_, true) => format!(
-                        "the {lease} lease outlasts the {fault}, and {holder} then renews it"
-                    ),
-                    (_, false) => {
-                        format!("the {lease} lease outlasts both the {fault} and the work")
-                    }
-                }
-            }
+            Protection::LongerLease { kind, renews } => self.longer_lease(holder, kind, renews),
             Protection::RenewalDuring(kind) => format!(
                 "the {} does not stop {holder}’s {} from renewing the lease in the background",
                 fault_noun(kind),
@@ -464,6 +519,13 @@ impl VerdictWriter<'_> {
             Protection::OtherClock => clock.into(),
             Protection::SmallClockError => {
                 format!("that is not enough to expire the {lease} lease")
+            }
+            Protection::OwnClock => "only a contender’s clock can end the lease".into(),
+            Protection::IdleContender(client) => {
+                format!("{client} does not ask for the lock while {holder} holds it")
+            }
+            Protection::SlowContender => {
+                "a contender whose clock is behind only waits longer".into()
             }
             Protection::ServiceClock => "the lease is not timed by that clock".into(),
             Protection::Consensus => mechanisms.replication.into(),

@@ -1,6 +1,7 @@
 //! The verdict: the outcome of a run, the steps that lead to it, and notes.
 
 mod expiry;
+mod faults;
 mod headline;
 mod holder;
 mod notes;
@@ -9,7 +10,7 @@ mod outcome;
 use std::fmt;
 
 use locksim_analysis::Run;
-use locksim_analysis::explanation::{Explanation, StepKind, Tone};
+use locksim_analysis::explanation::{Episodes, Explanation, StepContent, StepKind, Tone};
 use locksim_model::{Duration, Setup};
 use serde::{Deserialize, Serialize};
 
@@ -24,9 +25,9 @@ use super::services::{ServiceText, service_text};
 pub struct Verdict {
     /// The outcome, as a headline.
     pub title: String,
-    /// The causal chain that leads to the outcome, in the order of time. At most four steps.
+    /// The steps that lead to the outcome, in the order of time. At most eight.
     pub steps: Vec<VerdictStep>,
-    /// Other causes and violations, downtime and assumptions, each as a few sentences.
+    /// Settings that matter, harmless faults, other violations, downtime and assumptions, each as a few sentences.
     pub notes: Vec<String>,
     /// The faults and settings that caused the outcome, written as they would be in a URL.
     pub causes: Vec<String>,
@@ -39,7 +40,7 @@ pub struct Verdict {
 /// One step of the explanation of a run.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct VerdictStep {
-    /// One or two sentences.
+    /// A few sentences.
     pub text: String,
     /// The index in the trace of the event that the step describes.
     pub event: usize,
@@ -86,7 +87,7 @@ impl fmt::Display for Verdict {
 
 /// Puts the explanation of a run into words.
 pub fn verdict(run: &Run, explanation: &Explanation) -> Verdict {
-    let Explanation { diagnosis, tone, chain, notes, has_fencing_gap, .. } = explanation;
+    let Explanation { diagnosis, tone, episodes, notes, has_fencing_gap, .. } = explanation;
     let setup = run.setup();
     let writer = VerdictWriter {
         run,
@@ -95,8 +96,8 @@ pub fn verdict(run: &Run, explanation: &Explanation) -> Verdict {
         renewer: renewer_name(run.params()),
     };
 
-    let steps = chain.steps.iter().map(|step| VerdictStep {
-        text: nowrap_units(&writer.step(&step.kind)),
+    let steps = episodes.numbered_steps().into_iter().map(|step| VerdictStep {
+        text: nowrap_units(&writer.numbered_step(&step.content, episodes)),
         event: step.event,
     });
     let notes = notes.iter().map(|note| writer.note(note));
@@ -165,17 +166,47 @@ impl VerdictWriter<'_> {
         if self.run.is_safe_at_any_timing() { "" } else { "by luck, " }
     }
 
-    fn step(&self, kind: &StepKind) -> String {
-        let clause = match *kind {
+    fn numbered_step(&self, content: &StepContent, episodes: &Episodes) -> String {
+        let (chain, parts) = match content {
+            StepContent::Parts(chain, parts) => (chain, parts),
+            StepContent::Rest(faults) => return sentence(&self.remaining_faults(faults)),
+        };
+        let sentences = parts.iter().enumerate().map(|(index, part)| {
+            let is_sequel = index > 0 && matches!(part.kind, StepKind::Complication(..));
+            sentence(&format!("{}{}", if is_sequel { "then " } else { "" }, self.part(&part.kind)))
+        });
+        let text = sentences.collect::<Vec<String>>().join(" ");
+
+        // The episodes of different jobs would otherwise read as one story.
+        let begins_episode = !episodes.others.is_empty() && parts.first() == chain.parts().first();
+        let job = chain.tenure.and_then(|index| self.run.attempt_for_tenure(index).period);
+        // A fault such as a clock change can begin several jobs before it has an effect.
+        let at = self.run.trace.events[parts[0].event].at;
+        let current = self.run.jobs.iter().rfind(|job| job.due <= at).map(|job| job.period);
+        match job {
+            Some(job) if begins_episode && parts[0].fault().is_some() && current == Some(job) => {
+                format!("Job {job}: {text}")
+            }
+            _ => text,
+        }
+    }
+
+    fn part(&self, kind: &StepKind) -> String {
+        match *kind {
             StepKind::Fault(fault) => self.observed_fault(&fault),
+            StepKind::Complication(fault, role) => self.complication(&fault, role),
+            StepKind::Restart(client, process) => self.restart(client, process),
+            StepKind::JobMissed(job) => format!(
+                "nobody retries job {job}, so its email is never {}",
+                self.missing_step(job..=job)
+            ),
             StepKind::Disruption(holder, disruption) => self.disruption(holder, disruption),
             StepKind::LockEnd(holder, end) => self.lock_end(holder, end),
             StepKind::LockKept(holder, protection) => self.lock_kept(holder, protection),
             StepKind::LockStuck(holder, protection) => self.lock_stuck(holder, protection),
             StepKind::Rival(client, ref rival) => self.rival(client, rival),
             StepKind::Ending(client, ending) => self.ending(client, ending),
-        };
-        sentence(&clause)
+        }
     }
 }
 

@@ -1,6 +1,5 @@
 //! The notes of a verdict.
 
-use locksim_analysis::diagnosis::Cause;
 use locksim_analysis::explanation::{
     DowntimeCause, DowntimeNote, LockEnd, Note, RetryOutcome, StepdownEffect,
 };
@@ -12,7 +11,7 @@ use locksim_params::{ClientABehavior, Key};
 use super::headline::clients_do;
 use super::{FENCING_GAP_NOTE, VerdictWriter, sentence};
 use crate::text::assumption::describe_assumption;
-use crate::text::faults::{fault_clause, fault_noun};
+use crate::text::faults::fault_noun;
 use crate::text::names::{property_clause, storage_check_predicate};
 use crate::text::phrases::{
     describe_rejection, format_approx, format_duration, join_clauses, spell_count, spell_number,
@@ -24,21 +23,18 @@ impl VerdictWriter<'_> {
         let is_job = self.run.workload().is_scheduled();
         let write = self.write_noun();
         sentence(&match note {
-            Note::Causes(causes) => {
-                let heading = if causes.len() == 1 { "another cause" } else { "other causes" };
-                format!("{heading}: {}", self.causes(causes))
+            Note::Settings(keys) => {
+                let heading = if keys.len() == 1 { "a setting matters" } else { "settings matter" };
+                format!("{heading} here: {}", self.settings(keys))
             }
-            Note::MaskedFaults(faults) => format!(
-                "without the other causes, a fault that this run never reaches would still break it: {}",
-                self.causes(faults)
-            ),
-            Note::Violation { headline, causes, until, .. } => {
-                let reason = match (causes.as_slice(), *until) {
+            Note::HarmlessFaults(faults) => self.harmless_faults(faults),
+            Note::Violation { headline, settings, until, .. } => {
+                let reason = match (settings.as_slice(), *until) {
                     ([], None) => String::new(),
                     ([], Some((client, reason))) => {
                         format!(", because {client} stops only when {}", self.stop_reason(reason))
                     }
-                    _ => format!(", because {}", self.causes(causes)),
+                    _ => format!(", because {}", self.settings(settings)),
                 };
                 self.headline(headline) + &reason
             }
@@ -94,9 +90,6 @@ impl VerdictWriter<'_> {
                 "this is luck: it depends on which connections the pool picks. Try another seed"
                     .into()
             }
-            Note::MissesHolders(fault) => {
-                format!("{}, but no holder is affected", self.observed_fault(fault))
-            }
             Note::RecurringMisses => self.recurring_misses(),
             Note::MissedJobs(count) => format!("in total, {} jobs are missed", spell_count(*count)),
             Note::MissedInLockDelay(job) => format!("job {job} is missed although the lock has ended, because the lock-delay is {}", format_duration(self.setup.profile().lock_delay())),
@@ -105,12 +98,10 @@ impl VerdictWriter<'_> {
             Note::NoCandidates => {
                 "a leader that steps down does not campaign again, so no candidate is left".into()
             }
+            Note::NoClients => "no client is running any more, so nobody can take over".into(),
             Note::Downtime(downtime) => self.downtime(downtime),
             Note::Assumption(assumption) => return describe_assumption(*assumption),
             Note::ReusesLock(holder) => reuse_clause(*holder, self.run.workload()),
-            Note::LeaderChanges(leader) => {
-                format!("at another time, {leader} takes over as leader")
-            }
             Note::Truncated => format!(
                 "the run is truncated after {}",
                 format_duration(self.run.trace.end.since(Time::ZERO))
@@ -159,12 +150,8 @@ impl VerdictWriter<'_> {
         format!("{result}. {}", describe_rejection(&rejected.write, rejected.reason, self.setup))
     }
 
-    fn causes(&self, causes: &[Cause]) -> String {
-        let describe = |cause: &Cause| match cause {
-            Cause::Fault(fault) => fault_clause(fault, self.setup),
-            Cause::Setting(key) => self.setting(key),
-        };
-        join_clauses(&causes.iter().map(describe).collect::<Vec<String>>())
+    fn settings(&self, keys: &[&Key]) -> String {
+        join_clauses(&keys.iter().map(|key| self.setting(key)).collect::<Vec<String>>())
     }
 
     fn setting(&self, key: &Key) -> String {
@@ -190,7 +177,7 @@ impl VerdictWriter<'_> {
     }
 
     fn downtime(&self, downtime: &DowntimeNote) -> String {
-        let DowntimeNote { duration, ref faults, ref causes, is_partial, .. } = *downtime;
+        let DowntimeNote { duration, ref causes, is_partial, .. } = *downtime;
         let setup = self.setup;
         let profile = setup.profile();
         let describe = |cause: &DowntimeCause| match cause {
@@ -214,8 +201,7 @@ impl VerdictWriter<'_> {
                 "a waiter that hears of no release sleeps until the lease would have expired".into()
             }
         };
-        let faults = faults.iter().map(|fault| self.causes(&[*fault]));
-        let reasons: Vec<String> = faults.chain(causes.iter().map(describe)).collect();
+        let reasons: Vec<String> = causes.iter().map(describe).collect();
         let reasons = join_clauses(&reasons);
 
         let subject = match downtime.late_candidate {

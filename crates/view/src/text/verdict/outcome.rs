@@ -93,7 +93,11 @@ impl VerdictWriter<'_> {
                 )
             }
             Rival::StopsAtError => {
-                format!("a waiter gives up at the first error, so {client} never acquires the lock")
+                let has_held = self.acquisitions(client) > 0;
+                let again = if has_held && self.run.has_several_faults() { " again" } else { "" };
+                format!(
+                    "a waiter gives up at the first error, so {client} never acquires the lock{again}"
+                )
             }
             Rival::WaitsForever => format!("{client} requests the lock, but never succeeds"),
         }
@@ -181,7 +185,9 @@ impl VerdictWriter<'_> {
         let subject = self.waiter(client, takeover);
         let gap = leaderless.map(without_leader);
         let acquires = match servers.as_slice() {
-            [] if client == predecessor => "acquires the lock again".into(),
+            [] if client == predecessor && self.acquisitions(client) > 1 => {
+                "acquires the lock again".into()
+            }
             [] if gap.is_some() => "takes over".into(),
             [] if is_leader => "takes over as leader".into(),
             [] => "acquires the lock".into(),
@@ -233,6 +239,11 @@ impl VerdictWriter<'_> {
             token.unwrap_or_default(),
             gap.unwrap_or_default()
         )
+    }
+
+    fn acquisitions(&self, client: ClientId) -> usize {
+        let attempts = self.run.attempts().filter(|attempt| attempt.id == client);
+        attempts.filter(|attempt| attempt.acquired_at.is_some()).count()
     }
 
     /// Returns the start of a sentence about a client that acquires the lock after a delay.
@@ -306,6 +317,9 @@ impl VerdictWriter<'_> {
                 "{who} first spends {} trying to reach {predecessor}. Then it",
                 format_approx(time)
             ),
+            (Some(TakeoverDelay::NoCandidate), _) => {
+                format!("no candidate is running until {client} restarts. It")
+            }
             (Some(TakeoverDelay::Polling), None) => {
                 format!("{who} polls only {interval}. At its next poll, it")
             }
@@ -510,6 +524,12 @@ impl VerdictWriter<'_> {
                     "{write}, but {luck}nobody else has acquired it, because a server is still down"
                 )
             }
+            NearMissReason::SameUpdate => {
+                format!(
+                    "{write}, but {luck}it replaces only the same update from {client}’s other process"
+                )
+            }
+            NearMissReason::NoContender => format!("{write}, but {luck}nobody else wants it"),
             NearMissReason::RestartDelay { releases_keys: true } => format!(
                 "{write}, but the server stays down for a whole lease, so nobody else can acquire it before {client} releases its other keys"
             ),
@@ -524,6 +544,9 @@ impl VerdictWriter<'_> {
             }
             NearMissReason::BeforeRead(reader) => {
                 format!("{write}, but {luck}{reader} has not read the file yet")
+            }
+            NearMissReason::ReplacesRepeat => {
+                format!("{write}, but {luck}that replaces only a repeat of what {client} has read")
             }
             NearMissReason::NoConflict if is_job => {
                 format!("{write}, but {luck}no other client sends it")

@@ -4,8 +4,8 @@ mod client_view;
 mod lesson;
 
 use locksim_model::event::LockEndReason;
-use locksim_model::{EventKind, Outcome};
-use locksim_params::{Query, ResolvedQuery};
+use locksim_model::{EventKind, FaultKind, Outcome};
+use locksim_params::{Query, ResolvedQuery, faults};
 use locksim_test_support::{A, SimulatedRun, has_event};
 use locksim_view::course::{EXERCISES, Exercise, Goal, Grade, Grading};
 use locksim_view::diagram::{Placement, Scene};
@@ -45,6 +45,21 @@ fn published_solutions_pass_and_searches_report_bounds() {
         let is_attack =
             matches!(exercise.goal, Goal::Break(_)) && !query_string.contains("impossible");
         assert_eq!(grade.bounds.is_none(), is_attack, "{query_string}");
+    }
+}
+
+#[test]
+fn no_exercise_allows_a_restart() {
+    let allows_crash =
+        |goal| matches!(goal, Goal::Break(bounds) if bounds.kinds.contains(FaultKind::Crash));
+    let exercises: Vec<_> =
+        EXERCISES.iter().filter(|exercise| allows_crash(exercise.goal)).collect();
+    assert!(!exercises.is_empty());
+    for exercise in exercises {
+        let start = Query::parse(exercise.start_query).0.run().to_custom();
+        let answer = start.edit(|params| params.faults = faults::parse("crash:A:1:4").0);
+        let expected = "faults=crash:A:1:4: this exercise allows no restart of a client.";
+        assert_eq!(exercise.rule_violation(&answer).as_deref(), Some(expected));
     }
 }
 

@@ -4,7 +4,9 @@ use locksim_analysis::Run;
 use locksim_model::event::Node;
 use locksim_model::{Duration, Event, EventKind, StorageCheckKind, Time};
 use locksim_params::Params;
-use locksim_test_support::{long_setups, mixed_setups, query_string, resolve_query, sample, sweep};
+use locksim_test_support::{
+    long_setups, mixed_setups, query_string, resolve_query, restart_setups, sample, sweep,
+};
 use locksim_view::diagram;
 use locksim_view::diagram::palette::Shade;
 use locksim_view::diagram::{
@@ -226,13 +228,14 @@ fn find_unanchored_label(diagram: &Diagram) -> Option<String> {
     })
 }
 
-/// Checks that every ring and cross touches the time of a fault, a failed message or a lease check,
-/// and every round token that of a read or write.
+/// Checks that every ring and cross touches the time of a fault, a failed message, a lease check or a
+/// restart, and every round token that of a read or write.
 fn find_stray_icon(run: &Run, diagram: &Diagram, now: Option<Time>) -> Option<String> {
     let causes = &run.trace.causes;
     let mut faults: Vec<Time> = causes.faults.iter().map(|fault| fault.span.from).collect();
     faults.extend(causes.failed_messages.iter().flat_map(|streak| [streak.first, streak.last]));
     faults.extend(run.attempts().flat_map(|attempt| &attempt.lease_checks));
+    faults.extend(run.attempts().filter_map(|attempt| attempt.restarted_at));
     let mut requests: Vec<Time> = run.arrivals().iter().map(|arrival| arrival.at).collect();
     requests.extend(run.reads.iter().map(|read| read.served_at).chain(now));
     diagram.shapes.windows(2).find_map(|shapes| {
@@ -306,6 +309,13 @@ fn random_runs_play_without_layout_defects() {
     let defects: Vec<String> = inputs.par_iter().filter_map(defect).collect();
     let examples = defects.iter().take(40).cloned().collect::<Vec<String>>().join("\n");
     assert!(defects.is_empty(), "{} runs:\n{examples}", defects.len());
+}
+
+#[test]
+fn runs_with_restarts_play_without_layout_defects() {
+    for params in sample(restart_setups()).take(sweep::input_count(500)) {
+        assert_eq!(check_run(&Run::of(&params.resolve())), Ok(()), "?{}", query_string(&params));
+    }
 }
 
 #[test]

@@ -3,7 +3,9 @@
 use std::panic::catch_unwind;
 
 use locksim_params::Query;
-use locksim_test_support::{any_setups, long_setups, mixed_setups, query_string, sample, sweep};
+use locksim_test_support::{
+    any_setups, long_setups, mixed_setups, query_string, restart_setups, sample, sweep,
+};
 use locksim_view::cards::{Cards, has_cards};
 use locksim_view::diagram::{
     DrawOptions, HandleKind, Layout, PendingScene, Placement, Scene, SceneSpec, animation_frames,
@@ -56,7 +58,8 @@ fn try_quick_succeeds_for_lesson_runs_but_not_for_two_day_run() {
 #[ignore = "slow: run by `cargo xtask test --only slow`"]
 fn random_runs_render_without_a_panic() {
     let long = sample(long_setups()).take(sweep::input_count(60));
-    let inputs = sample(mixed_setups()).take(sweep::input_count(5_000)).chain(long);
+    let restarts = sample(restart_setups()).take(sweep::input_count(1_500));
+    let inputs = sample(mixed_setups()).take(sweep::input_count(5_000)).chain(long).chain(restarts);
     for (index, params) in inputs.enumerate() {
         let render = || {
             let scene = Scene::new(params.resolve());

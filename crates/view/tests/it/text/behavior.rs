@@ -2,13 +2,14 @@
 
 use std::collections::BTreeSet;
 
-use locksim_analysis::explanation::StepKind;
+use locksim_analysis::explanation::{Chain, Episodes, Explanation, Step, StepKind};
 use locksim_analysis::run::ClientAttempt;
 use locksim_analysis::{Run, explain};
+use locksim_model::causes::FailedMessages;
 use locksim_model::event::{LockEndReason, MessageTopic};
 use locksim_model::fact::MessageFate;
-use locksim_model::protocol::CleanupPolicy;
-use locksim_model::{ClientId, Duration, Event, EventKind, Route, Time};
+use locksim_model::protocol::{CleanupPolicy, Transport};
+use locksim_model::{ClientId, Duration, Event, EventKind, FaultKind, Route, Time};
 use locksim_params::library::{LibraryId, Renewer};
 use locksim_params::{Keyword, Scenario};
 use locksim_test_support::{any_setups, query_string, resolve_query, sample, sweep};
@@ -86,18 +87,25 @@ impl Subject<'_> {
         *setup.polling_range().end() + setup.client_rules.keys().polling_drift
     }
 
+    /// Returns whether `streak` hangs on a real connection, which delivers it after the outage.
+    fn is_held_by_outage(&self, streak: &FailedMessages) -> bool {
+        streak.fate == MessageFate::Unanswered
+            && self.run.trace.causes[streak.fault].fault.kind == FaultKind::Outage
+            && self.run.setup().client_connection().transport != Transport::Ideal
+    }
+
     /// Returns a lower bound on the number of releases that the holder sends.
     fn release_count(&self) -> usize {
         let Some(holder) = self.holder else { return 0 };
         let (mut failures, mut arrives_late, mut delay_end) = (BTreeSet::new(), false, None);
         for streak in self.run.failed_messages(holder, MessageTopic::Release) {
-            arrives_late |=
-                matches!(streak.fate, MessageFate::Delayed | MessageFate::Retransmitted);
+            let is_delayed = streak.fate == MessageFate::Delayed || self.is_held_by_outage(streak);
+            arrives_late |= is_delayed || streak.fate == MessageFate::Retransmitted;
             // TCP retransmits the same message, which is no retry.
             if matches!(streak.header.route, Route::ToService(_))
                 && streak.fate != MessageFate::Retransmitted
             {
-                if streak.fate == MessageFate::Delayed {
+                if is_delayed {
                     delay_end.get_or_insert(self.run.trace.causes[streak.fault].span.to);
                 }
                 failures.extend(
@@ -129,7 +137,7 @@ impl Subject<'_> {
 }
 
 /// Runs with claims that few random ones have.
-const RARE: [&str; 15] = [
+const RARE: [&str; 16] = [
     "service=redlock&scenario=custom&lease=3.25&pause=1&hold=2.3&client-a=works&faults=partition:A-redis1:work~0.3,drop:service:work~1.25:10.75",
     "service=kubernetes&scenario=delay&renew=on&latency=3092",
     "library=redsync&request-timeout=0.5&request-retries=0&renew-retry=prompt&nodes=5&workload=leader&scenario=custom&retry=20000&faults=stop:A:3,crash:redis5:0",
@@ -146,6 +154,7 @@ const RARE: [&str; 15] = [
     "service=redis&scenario=partition&lease=30&pause=29.6",
     "library=shedlock&renew=on&lease=30&work=50&scenario=custom&faults=refuse:service:14:3",
     "library=curator&scenario=custom&lease=7&abort=off&work=10.39&clients=3&latency=5&faults=outage:service:5.167:12.91&starts=2.77,0.3,2.41",
+    "library=shedlock&scenario=custom&lease=6&every=60&faults=outage:service:work~0.15:13.592",
 ];
 
 fn runs() -> impl Iterator<Item = Run> {
@@ -159,13 +168,22 @@ fn runs() -> impl Iterator<Item = Run> {
     libraries.chain(RARE.map(resolve_query)).chain(random).map(|run| Run::of(&run))
 }
 
+/// Returns the text of one part of an explanation, which may share its numbered step with others.
+fn text_of(run: &Run, explanation: &Explanation, part: &Step) -> String {
+    let worst = Chain { steps: vec![part.clone()], ..Chain::default() };
+    let episodes = Episodes { worst, others: Vec::new() };
+    verdict(run, &Explanation { episodes, ..explanation.clone() }).steps.remove(0).text
+}
+
 #[test]
 fn events_show_each_poll_retry_and_renewal_that_a_step_claims() {
     let (mut hits, mut failures) = ([0; CLAIMS.len()], String::new());
     for run in runs() {
         let explanation = explain(&run);
-        let (verdict, tenure) = (verdict(&run, &explanation), explanation.chain.tenure);
-        let holder = run.attempts().find(|attempt| tenure.is_some() && attempt.tenure == tenure);
+        let verdict = verdict(&run, &explanation);
+        let holder_of = |tenure: Option<usize>| {
+            run.attempts().find(|attempt| tenure.is_some() && attempt.tenure == tenure)
+        };
         // A note on downtime is about the client that ends it.
         let waiter = run
             .longest_idle_interval()
@@ -173,24 +191,35 @@ fn events_show_each_poll_retry_and_renewal_that_a_step_claims() {
         let notes = waiter
             .into_iter()
             .flat_map(|waiter| verdict.notes.iter().map(move |note| (waiter, note)));
-        let mut sentences: Vec<(ClientId, Time, &String)> = notes
+        let holder = holder_of(explanation.episodes.worst.tenure);
+        let mut sentences: Vec<(Subject, String)> = notes
             .filter(|(_, note)| note.contains("waiter"))
-            .filter_map(|(waiter, note)| Some((waiter.id, waiter.acquired_at?, note)))
+            .filter_map(|(waiter, note)| {
+                let subject =
+                    Subject { run: &run, client: waiter.id, at: waiter.acquired_at?, holder };
+                Some((subject, note.clone()))
+            })
             .collect();
-        for (step, text) in explanation.chain.steps.iter().zip(&verdict.steps) {
+        for (episode, step) in (explanation.episodes.iter())
+            .flat_map(|episode| episode.steps.iter().map(move |step| (episode, step)))
+        {
             let client = match step.kind {
-                StepKind::Fault(_) => continue,
+                StepKind::Fault(_) | StepKind::Complication(..) | StepKind::JobMissed(_) => {
+                    continue;
+                }
                 StepKind::Disruption(client, _)
                 | StepKind::LockEnd(client, _)
                 | StepKind::LockKept(client, _)
                 | StepKind::LockStuck(client, _)
+                | StepKind::Restart(client, _)
                 | StepKind::Rival(client, _)
                 | StepKind::Ending(client, _) => client,
             };
-            sentences.push((client, run.trace.events[step.event].at, &text.text));
+            let at = run.trace.events[step.event].at;
+            let subject = Subject { run: &run, client, at, holder: holder_of(episode.tenure) };
+            sentences.push((subject, text_of(&run, &explanation, step)));
         }
-        for (client, at, text) in sentences {
-            let subject = Subject { run: &run, client, at, holder };
+        for (subject, text) in sentences {
             for (Claim(phrases, holds), hits) in CLAIMS.iter().zip(&mut hits) {
                 let Some(phrase) = phrases.iter().find(|phrase| text.contains(**phrase)) else {
                     continue;

@@ -3,7 +3,7 @@
 //! A case belongs in the first of these files that fits what it checks:
 //!
 //! 1. `log` or `summary`, for those texts;
-//! 2. `assumptions`, `causes`, `downtime`, `releases` or `storage`, for those topics of a verdict;
+//! 2. `assumptions`, `causes`, `downtime`, `episodes`, `releases` or `storage`, for those topics of a verdict;
 //! 3. the file of the run's fault, such as `pauses` or `outages`, or else `no_fault`.
 //!
 //! ```text

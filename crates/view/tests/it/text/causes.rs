@@ -1,9 +1,10 @@
 //! Tests that steps, headlines and the log state the causes that the model has recorded, and leave
 //! out no cause or violation.
 
-use locksim_analysis::diagnosis::Cause;
-use locksim_analysis::explanation::{Ending, StepKind, Tone};
+use locksim_analysis::diagnosis::{Cause, shifts_faults};
+use locksim_analysis::explanation::{Chain, Ending, StepContent, StepKind, Tone};
 use locksim_analysis::{Run, explain};
+use locksim_model::engine::StepBudget;
 use locksim_model::{FaultKind, Outcome, OutcomeClass, Property, ServiceKind, StorageCheckKind};
 use locksim_params::Keyword;
 use locksim_params::schema::name;
@@ -59,9 +60,15 @@ fn log_shows_the_renewals_that_a_step_says_have_failed() {
             "failed renewal",
             "does not renew in time",
         ];
-        if verdict.steps.iter().any(|step| claims.iter().any(|claim| step.text.contains(claim))) {
-            let holder =
-                run.tenures[explain(&run).chain.tenure.expect("the step is about a holder")].client;
+        let episodes = explain(&run).episodes;
+        for (step, text) in episodes.numbered_steps().iter().zip(&verdict.steps) {
+            if !claims.iter().any(|claim| text.text.contains(claim)) {
+                continue;
+            }
+            let StepContent::Parts(Chain { tenure: Some(tenure), .. }, _) = step.content else {
+                panic!("the step should be about a holder: {verdict}");
+            };
+            let holder = run.tenures[*tenure].client;
             assert!(
                 log.contains(&format!("{holder}’s renewal ")),
                 "{}\n{verdict}{log}",
@@ -84,7 +91,7 @@ fn storage_check_that_a_step_misses_would_have_helped() {
             let outcome = Outcome::of(checked(storage).setup());
             outcome.lost_updates + outcome.duplicates == 0
         };
-        for step in &explanation.chain.steps {
+        for step in &explanation.episodes.worst.steps {
             let is_right = match step.kind {
                 StepKind::Ending(_, Ending::Overwrite { .. })
                     if text.contains("checks nothing") =>
@@ -106,29 +113,34 @@ fn storage_check_that_a_step_misses_would_have_helped() {
     assert!(hits > sweep::min_hits(200), "only {hits} steps blame storage");
 }
 
+/// Returns the phrases of which a text must have one if it names a fault of this `kind`.
+pub fn phrases_for_fault(kind: FaultKind) -> &'static [&'static str] {
+    match kind {
+        FaultKind::Pause => &["pauses"],
+        FaultKind::Crash => &["crashes"],
+        FaultKind::Delay => &["is delayed by", "network delays"],
+        FaultKind::MessageLoss => &["never arrives", "network drops"],
+        FaultKind::Partition => &["is partitioned", "can reach only"],
+        FaultKind::ClockJump => &["jumps ahead", "set ahead", "ppm fast"],
+        FaultKind::ClockRollback => &["set back"],
+        FaultKind::Restart => &["crashes", "restarts", "goes down"],
+        FaultKind::Failover | FaultKind::SplitBrain => {
+            &["fails over", "loses its leader", "loses its master"]
+        }
+        FaultKind::Outage | FaultKind::StateLossOutage => &["is down", "is unresponsive"],
+        FaultKind::DroppingOutage => &["goes silent"],
+        FaultKind::RefusingOutage => &["refuses requests"],
+        FaultKind::Hang => &["hangs"],
+        FaultKind::Shutdown => &["shut down"],
+        FaultKind::Revoke => &["is revoked"],
+        FaultKind::ReleaseFailure => &["release fails", "releases fail"],
+    }
+}
+
 /// Returns the phrases of which a verdict must have one if it names `cause`.
 fn phrases_for(cause: Cause, run: &Run) -> Vec<String> {
     let phrases: &[&str] = match cause {
-        Cause::Fault(fault) => match fault.kind {
-            FaultKind::Pause => &["pauses"],
-            FaultKind::Crash => &["crashes"],
-            FaultKind::Delay => &["is delayed by", "network delays"],
-            FaultKind::MessageLoss => &["never arrives", "network drops"],
-            FaultKind::Partition => &["is partitioned", "can reach only"],
-            FaultKind::ClockJump => &["jumps ahead", "set ahead", "ppm fast"],
-            FaultKind::ClockRollback => &["set back"],
-            FaultKind::Restart => &["crashes", "restarts", "goes down"],
-            FaultKind::Failover | FaultKind::SplitBrain => {
-                &["fails over", "loses its leader", "loses its master"]
-            }
-            FaultKind::Outage | FaultKind::StateLossOutage => &["is down", "is unresponsive"],
-            FaultKind::DroppingOutage => &["goes silent"],
-            FaultKind::RefusingOutage => &["refuses requests"],
-            FaultKind::Hang => &["hangs"],
-            FaultKind::Shutdown => &["shut down"],
-            FaultKind::Revoke => &["is revoked"],
-            FaultKind::ReleaseFailure => &["release fails", "releases fail"],
-        },
+        Cause::Fault(fault) => phrases_for_fault(fault.kind),
         Cause::Setting(key) => match key.name {
             name::WORK | name::CLIENT_A => {
                 &["works for", "work for", "takes", "of work", "checks its lease"]
@@ -164,8 +176,8 @@ fn phrases_for(cause: Cause, run: &Run) -> Vec<String> {
 fn phrases_for_violation(property: Property) -> &'static [&'static str] {
     match property {
         Property::LostUpdate => &["is lost.", "are lost.", "overwrite each other."],
-        Property::Duplicate => &["The email is sent"],
-        Property::WorkOverlap => &["overlap for"],
+        Property::Duplicate => &["The email is sent", "sent more than once"],
+        Property::WorkOverlap => &["overlap for", "overlap twice", " times, for "],
         Property::LeaseOverlap => {
             &["lock at the same time", "that they hold", "still believes", "overlap for"]
         }
@@ -175,6 +187,7 @@ fn phrases_for_violation(property: Property) -> &'static [&'static str] {
             " up, and",
             "never acquire",
             "never regain",
+            "wait for the lock forever",
             "never use",
             "never runs",
             "No leader can make progress",
@@ -182,7 +195,8 @@ fn phrases_for_violation(property: Property) -> &'static [&'static str] {
         ],
         Property::MissedJob => &[
             "No email arrives for",
-            "does not run for",
+            "emails are never",
+            "emails never arrive",
             "No other job starts",
             "email is never sent",
             "email is never delivered",
@@ -207,6 +221,9 @@ fn every_cause_and_violation_is_in_a_step_or_a_note() {
         "service=chubby&workload=cron&scenario=partition&storage=idempotent&lease=0.5&pause=2.434\
          &renew=work&check=on&abort=on&work=0.153&every=2&schedule=fixed-rate&hold=1.75&deadline=0.35\
          &unlock=early&client-a=checks&lock-delay=2.619645&worst-backoff=on",
+        // The period causes only missed jobs, which a real Laravel server would run.
+        "library=laravel&scenario=partition&lease=1.75&pause=0.623&work=2&every=1.5&hold=2.25\
+         &unlock=early&latency=250&seed=4097938122&tries=33&max-wait=1.627&worst-backoff=on",
     ];
     let regressions = regressions.map(|query| *locksim_test_support::resolve_query(query).params());
     let mut causes = 0;
@@ -215,19 +232,36 @@ fn every_cause_and_violation_is_in_a_step_or_a_note() {
         let explanation = explain(&run);
         let text = verdict(&run, &explanation).to_string().replace('\u{a0}', " ");
         let (diagnosis, query) = (&explanation.diagnosis, query_string(&params));
-        for cause in diagnosis.causes() {
-            let is_named = phrases_for(cause, &run).iter().any(|phrase| text.contains(phrase));
-            assert!(is_named, "{query}\n{cause:?}\n{text}");
-            causes += 1;
-        }
         for finding in &diagnosis.violations {
+            // A real server would start a second copy of a job that the run misses, and the verdict
+            // says so in place of that violation and of the settings that cause it.
+            let is_replaced = finding.property == Property::MissedJob
+                && diagnosis.decisive_violation() != Some(finding)
+                && text.contains("Laravel starts another");
+            for &cause in finding.causes.iter().filter(|cause| cause.is_fault() || !is_replaced) {
+                let is_named = phrases_for(cause, &run).iter().any(|phrase| text.contains(phrase));
+                let is_accounted_for = match cause {
+                    Cause::Fault(fault) => {
+                        run.trace.causes.faults.iter().all(|observed| observed.fault != fault)
+                            && text.contains("never takes effect")
+                    }
+                    // Without such a setting, a fault with a fixed start merely hits something else.
+                    Cause::Setting(_) => {
+                        let faults: Vec<_> = explanation.episodes.worst.faults().collect();
+                        shifts_faults(&run, &[cause], &faults, &StepBudget::unlimited())
+                    }
+                };
+                assert!(is_named || is_accounted_for, "{query}\n{cause:?}\n{text}");
+            }
+
             // Where two leases overlap and nothing worse happens, a late write adds nothing.
             let is_reported =
                 phrases_for_violation(finding.property).iter().any(|phrase| text.contains(phrase));
             let is_implied =
                 finding.property == Property::LateWrite && !diagnosis.class.is_violation();
-            assert!(is_reported || is_implied, "{query}\n{finding:?}\n{text}");
+            assert!(is_reported || is_implied || is_replaced, "{query}\n{finding:?}\n{text}");
         }
+        causes += diagnosis.causes().len();
     }
     assert!(causes > sweep::min_hits(1_200), "only {causes} causes");
 }
@@ -242,7 +276,7 @@ fn lost_write_says_who_overwrote_whom_and_why_storage_accepted_it() {
         }
         let explanation = explain(&run);
         let text = verdict(&run, &explanation).to_string();
-        let overwrite = explanation.chain.steps.iter().find_map(|step| match step.kind {
+        let overwrite = explanation.episodes.worst.steps.iter().find_map(|step| match step.kind {
             StepKind::Ending(writer, Ending::Overwrite { victim, .. }) => Some((writer, victim)),
             _ => None,
         });

@@ -198,7 +198,10 @@ fn assert_table_and_json_agree_with_verdict(run: locksim_params::Resolved) {
 fn verdict_always_mentions_concurrent_work() {
     for trace in runs_with_concurrent_work() {
         let verdict = verdict_text(&trace);
-        assert!(verdict.contains(" overlap for "), "{}: {verdict}", query_string(trace.params()));
+        let is_mentioned = [" overlap for ", " overlap twice, for ", " times, for "]
+            .iter()
+            .any(|phrase| verdict.contains(phrase) && verdict.contains(" overlap "));
+        assert!(is_mentioned, "{}: {verdict}", query_string(trace.params()));
     }
 }
 

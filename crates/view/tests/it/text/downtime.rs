@@ -17,7 +17,10 @@ fn downtime_omits_causes_that_added_no_delay() {
         "service=postgres&workload=leader&scenario=crash",
     ] {
         let explanation = explain(&run_query(query).analyzed());
-        assert_eq!(explanation.chain.takeover().map(|takeover| takeover.delay), Some(None));
+        assert_eq!(
+            explanation.episodes.worst.takeover().map(|takeover| takeover.delay),
+            Some(None)
+        );
         assert_eq!(explanation.notes, [], "{query}");
     }
 }

@@ -7,7 +7,7 @@ use locksim_analysis::editor::{
 use locksim_model::event::Node;
 use locksim_model::{ClientId, Duration, ServerId, Time};
 use locksim_params::{Query, faults};
-use locksim_view::text::editor::{click_hint, fault_option_labels};
+use locksim_view::text::editor::{amount_prefix, click_hint, fault_option_labels};
 
 fn times(query: &str) -> FaultTimes {
     FaultTimes::of(Query::parse(query).0.run())
@@ -57,6 +57,20 @@ fn every_option_produces_matching_fault() {
             }
         }
     }
+}
+
+#[test]
+fn crash_can_be_made_temporary_except_in_an_exercise() {
+    let times = times("scenario=custom&faults=crash:A:1");
+    let target = Node::Client(ClientId::A);
+    let position = |times: &FaultTimes| {
+        fault_option_labels(target, times).iter().position(|label| label == "crashes temporarily")
+    };
+    let option = position(&times).expect("the editor should offer a restart");
+    let edited = FaultTimes::of(&apply_edit(&times, 0, FaultEdit::Kind(option)));
+    assert_eq!(faults::print(&edited.run().setup().faults), "crash:A:1:8");
+    assert_eq!(fault_fields(&edited, 0).as_ref().map(amount_prefix), Some(" and restarts after "));
+    assert_eq!(position(&times.with_limits(2, |_| true)), None);
 }
 
 #[test]

@@ -5,7 +5,8 @@ use locksim_analysis::{Run, annotate};
 use locksim_model::{EventKind, ServiceKind};
 use locksim_params::{Keyword, Query};
 use locksim_test_support::{
-    any_setups, custom_setups, resolve_query, run, run_query, sample, seeded, sweep, update_setups,
+    any_setups, custom_setups, resolve_query, restart_setups, run, run_query, sample, seeded,
+    sweep, update_setups,
 };
 use locksim_view::text::{NarrationStyle, describe_event, log_text, step_log};
 use proptest::prelude::*;
@@ -35,7 +36,8 @@ fn resume_event_has_log_text_and_caption() {
 fn log_has_one_line_per_step_in_order() {
     let random = sample(any_setups()).take(sweep::input_count(200));
     let faulty = sample(custom_setups(ServiceKind::ALL)).take(sweep::input_count(30));
-    for params in random.chain(faulty) {
+    let restarts = sample(restart_setups()).take(sweep::input_count(200));
+    for params in random.chain(faulty).chain(restarts) {
         let run = Run::of(&params.resolve());
         let (lines, link) = (step_log(&run), run.resolved.print());
         let events = || lines.iter().filter_map(|line| line.event_index);

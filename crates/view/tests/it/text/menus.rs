@@ -57,7 +57,7 @@ fn explanations_of_each_library_in_each_scenario_match_snapshot() {
 #[test]
 fn every_menu_run_has_one_to_four_steps_and_no_fallback() {
     for run in menu_runs() {
-        let chain = explain(&run).chain;
+        let chain = explain(&run).episodes.worst;
         assert!(
             (1..=Chain::MAX_STEPS).contains(&chain.steps.len()) && !chain.is_fallback,
             "{}: {chain:#?}",
@@ -78,7 +78,7 @@ fn safe_menu_run_with_a_fault_names_what_saved_it() {
             StepKind::LockEnd(..) => has_stopped,
             _ => false,
         };
-        assert!(explain(&run).chain.has(saves), "{}", verdict_of(&run));
+        assert!(explain(&run).episodes.worst.has(saves), "{}", verdict_of(&run));
     }
 }
 
@@ -110,9 +110,13 @@ fn services_that_end_differently_have_different_mechanisms() {
                 other.diagnosis.class != first.diagnosis.class
             };
             for second in explanations[..index].iter().filter(differs) {
-                let is_shared =
-                    |kind: &StepKind| second.chain.has(|other| is_same_mechanism(kind, other));
-                assert!(first.chain.has(|kind| !is_shared(kind)), "{name}: {first:#?} {second:#?}");
+                let is_shared = |kind: &StepKind| {
+                    second.episodes.worst.has(|other| is_same_mechanism(kind, other))
+                };
+                assert!(
+                    first.episodes.worst.has(|kind| !is_shared(kind)),
+                    "{name}: {first:#?} {second:#?}"
+                );
                 pairs += 1;
             }
         }

@@ -10,6 +10,7 @@ mod claims;
 mod comparison;
 mod downtime;
 mod editor;
+mod episodes;
 mod goldens;
 mod library;
 mod limits;

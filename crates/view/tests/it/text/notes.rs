@@ -21,8 +21,8 @@ fn is_exempt(note: &Note) -> bool {
     use Note::*;
     let is_cause = matches!(
         note,
-        Causes(_)
-            | MaskedFaults(_)
+        Settings(_)
+            | HarmlessFaults(_)
             | WithoutFaults(_)
             | LongWorkAlone { .. }
             | DeletedOtherKey { .. }
@@ -31,6 +31,7 @@ fn is_exempt(note: &Note) -> bool {
             | RecurringMisses
             | LockStuck(..)
             | NoCandidates
+            | NoClients
     );
     is_cause || matches!(note, Violation { .. } | Truncated | Assumption(_))
 }

@@ -8,7 +8,9 @@ use locksim_model::{ServiceKind, WorkloadKind};
 use locksim_params::library::LibraryId;
 use locksim_params::presets::{ChoiceTracker, UserChoice};
 use locksim_params::{KEYS, Key, Params, Query, Scenario, schema};
-use locksim_test_support::{any_setups, query_string, run, run_query, sample, sweep};
+use locksim_test_support::{
+    any_setups, query_string, resolve_query, run, run_query, sample, sweep,
+};
 use locksim_view::diagram::Scene;
 use locksim_view::text::run_summary;
 use proptest::prelude::*;
@@ -83,10 +85,14 @@ fn summary_mentions_every_changed_setting_that_user_did_not_enter() {
 #[test]
 fn removing_any_cause_changes_summary() {
     let mut causes = 0;
-    for run in sample(any_setups())
-        .take(sweep::input_count(1_500))
-        .map(|params| Run::of(&params.resolve()))
-    {
+    // The page has no control for `using`, which is a cause here.
+    let regression = resolve_query(
+        "library=node-redlock&workload=leader&scenario=custom&interval=0.867&using=off&nodes=7\
+         &faults=hang:A:10.75:18.464,drop:service:0.75:5.75&silence-timeout=0.298975&tries=unlimited",
+    );
+    let random =
+        sample(any_setups()).take(sweep::input_count(1_500)).map(|params| params.resolve());
+    for run in random.chain([regression]).map(|run| Run::of(&run)) {
         let (params, custom) = (*run.params(), *run.resolved.to_custom().params());
         for finding in diagnose(&run.resolved, &run.trace).violations {
             for cause in finding.causes.into_iter().chain(finding.conditions) {
@@ -125,6 +131,16 @@ fn removing_any_cause_changes_summary() {
         }
     }
     assert!(causes > sweep::min_hits(500), "{causes}");
+}
+
+#[test]
+fn summary_mentions_settings_that_have_no_control() {
+    for (query, key) in [
+        ("service=consul&node-check=off", &schema::NODE_CHECK),
+        ("library=node-redlock&renew=on&using=retried", &schema::USING),
+    ] {
+        assert!(is_in_summary(*resolve_query(query).params(), key), "{query}");
+    }
 }
 
 #[test]

@@ -144,8 +144,8 @@ impl KeyService {
                 .map(|clock| clock.time_of_reading(key.expires_at, context.now));
             let at =
                 expiry_times.max().unwrap_or_else(|| server.clock.time_of_reading(key.expires_at));
-            context.report(Fact::KeyExpiryScheduled(id, key.client, at));
-            context.schedule_lease_check(id, key.client, at);
+            context.report(Fact::KeyExpiryScheduled(id, key.process, at));
+            context.schedule_lease_check(id, key.process, at);
         }
     }
 }

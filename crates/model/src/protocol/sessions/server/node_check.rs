@@ -4,21 +4,20 @@ use super::SessionService;
 use crate::context::Context;
 use crate::event::LockEndReason;
 use crate::fact::{Effect, Fact};
-use crate::node::{ClientId, ServerId};
+use crate::node::{ClientId, ProcessId, ServerId};
 use crate::time::Time;
 
 impl SessionService {
     /// Starts the timeout of a client's host when it is partitioned, and cancels it when that heals.
     pub fn observe_node(&mut self, client: ClientId, context: &mut Context) {
         let Some(timeout) = self.rules.node_timeout else { return };
-        let Some(session) = self.queue.iter_mut().find(|session| session.client == client) else {
-            return;
-        };
-        if context.network.is_partitioned(client, ServerId::FIRST) {
-            session.node_deadline.get_or_insert(context.now + timeout);
-            self.schedule_node_check(client, context);
-        } else {
-            session.node_deadline = None;
+        for session in self.queue.iter_mut().filter(|session| session.process.client == client) {
+            if context.network.is_partitioned(client, ServerId::FIRST) {
+                let at = *session.node_deadline.get_or_insert(context.now + timeout);
+                context.schedule_lease_check(ServerId::FIRST, session.process, at);
+            } else {
+                session.node_deadline = None;
+            }
         }
     }
 
@@ -27,22 +26,22 @@ impl SessionService {
         self.holder_session()?.node_deadline
     }
 
-    pub(super) fn schedule_node_check(&self, client: ClientId, context: &mut Context) {
-        if let Some(at) = self.session(client).and_then(|session| session.node_deadline) {
-            context.schedule_lease_check(ServerId::FIRST, client, at);
+    pub(super) fn schedule_node_check(&self, process: ProcessId, context: &mut Context) {
+        if let Some(at) = self.session(process).and_then(|session| session.node_deadline) {
+            context.schedule_lease_check(ServerId::FIRST, process, at);
         }
     }
 
     /// Ends a client's session if its host has been unreachable for too long.
-    pub(super) fn check_node(&mut self, client: ClientId, context: &mut Context) {
-        let deadline = self.session(client).and_then(|session| session.node_deadline);
+    pub(super) fn check_node(&mut self, process: ProcessId, context: &mut Context) {
+        let deadline = self.session(process).and_then(|session| session.node_deadline);
         if deadline.is_none_or(|at| at > context.now) {
             return;
         }
 
-        if self.holder_id() == Some(client) {
-            context.report(Fact::NodeCheckFailed(Effect::Partition(client, None)));
+        if self.holder_id() == Some(process) {
+            context.report(Fact::NodeCheckFailed(Effect::Partition(process.client, None)));
         }
-        self.remove_session(client, LockEndReason::NodeFailed, context);
+        self.remove_session(process, LockEndReason::NodeFailed, context);
     }
 }

@@ -1,6 +1,6 @@
 //! Marks the instantaneous events on a client's lane.
 
-use locksim_analysis::run::{ClientAttempt, ClockChange, DelayedMessage, NEVER};
+use locksim_analysis::run::{ClientAttempt, ClockChange, DelayedMessage, Interval, NEVER};
 use locksim_model::event::{AbortReason, MessageTopic};
 use locksim_model::{ClientId, Route, Time};
 
@@ -36,7 +36,7 @@ pub fn client_events(frame: &Frame, lane: Lane, client: &ClientAttempt) -> Drawi
             drawing += lease_check(frame, lane, client, at);
         }
     }
-    drawing + exit(frame, lane, client)
+    drawing + exit(frame, lane, client) + restart(frame, lane, client)
 }
 
 /// Marks a dropped message with a cross and a delayed one with a ring, on the edge of the lane that faces the other party.
@@ -119,7 +119,7 @@ fn lease_check(frame: &Frame, lane: Lane, client: &ClientAttempt, at: Time) -> D
         + informative_label(Priority::Fault, places)
 }
 
-/// Draws a cross where a client crashes or shuts down.
+/// Draws a cross where a client crashes or shuts down, and a gray bar until it restarts.
 fn exit(frame: &Frame, lane: Lane, client: &ClientAttempt) -> Option<Drawing> {
     let at = client.crashed_at.or(client.shut_down_at)?;
     let color = ColorRole::Foreground;
@@ -130,12 +130,43 @@ fn exit(frame: &Frame, lane: Lane, client: &ClientAttempt) -> Option<Drawing> {
             .since(at)
             .max_offset(30.0);
     let above = beside.clone().at_y(lane.above()).sized(13);
+    let cross = icons::cross(center, 7.0, Stroke::new(color, 3.5));
+    let obstacle = solid(Rect::around(center, 8.0, 8.0));
+    let Some(restart) = frame.run.restart_after(client) else {
+        let plate = rect(
+            Layer::Message,
+            Rect::around(center, 9.0, 10.0),
+            Style::fill(ColorRole::Background),
+        );
+        return Some(
+            (plate + cross).since(frame, at)
+                + obstacle
+                + first_label(Priority::Fault, vec![beside, above]),
+        );
+    };
+
+    let style =
+        Style::fill(ColorRole::Surface).with_dashed_stroke(ColorRole::Muted, 1.0, (3.0, 3.0));
+    let down = frame.visible_area(lane.inset(1.0), Interval { from: at, to: restart });
+    // The new process needs the rest of the lane.
+    let inside = beside.between(center.x, frame.x(restart) - 2.0).on(ColorRole::Surface);
+    let below = above.clone().at_y(lane.below());
     Some(
-        (rect(Layer::Message, Rect::around(center, 9.0, 10.0), Style::fill(ColorRole::Background))
-            + icons::cross(center, 7.0, Stroke::new(color, 3.5)))
-        .since(frame, at)
+        (rect(Layer::Background, down, style) + cross).since(frame, at)
+            + obstacle
+            + first_label(Priority::Fault, vec![inside, above, below]),
+    )
+}
+
+/// Marks the start of a client's new process on the upper edge of its lane.
+fn restart(frame: &Frame, lane: Lane, client: &ClientAttempt) -> Option<Drawing> {
+    let at = client.restarted_at?;
+    let center = Point::new(frame.icon_x(at, 7.0), lane.top);
+    let texts = labels::client_restart(client.id);
+    Some(
+        icons::restart(center).since(frame, at)
             + solid(Rect::around(center, 8.0, 8.0))
-            + first_label(Priority::Fault, vec![beside, above]),
+            + icon_label(frame, texts, center.x, [lane.above(), lane.below()], at),
     )
 }
 

@@ -2,6 +2,7 @@
 
 use locksim_analysis::run::{ClientAttempt, HolderActivity, Interval, NEVER, StaleHolderReason};
 use locksim_model::Time;
+use locksim_model::activity::{Activity, Blocker};
 
 use super::client_events::{ABORT_WIDTH, abort, client_events, skip};
 use crate::diagram::collision::LabelAnchor;
@@ -96,14 +97,25 @@ fn wait(frame: &Frame, lane: Lane, client: &ClientAttempt) -> Option<Drawing> {
 
     let has_ended = frame.has_reached(end) && end != NEVER;
     let duration = if has_ended { Some(end.since(requested)) } else { None };
-    let waiting = Label::in_bar(
-        frame,
-        labels::waiting_client(duration),
-        lane.between(from, to),
-        ColorRole::Muted,
-    )
-    .anchored(LabelAnchor::Start(from + 16.0));
+    let mut texts = labels::waiting_client(duration);
+    if has_ended && waits_for_old_lock(frame, client, Interval { from: requested, to: end }) {
+        texts.insert(0, labels::waiting_for_old_lock());
+    }
+    let waiting = Label::in_bar(frame, texts, lane.between(from, to), ColorRole::Muted)
+        .anchored(LabelAnchor::Start(from + 16.0));
     Some(dots + label(Priority::Optional, waiting.regular().on_plate(ColorRole::Background)))
+}
+
+/// Returns whether the only holder that blocks a new process during `wait` is its own predecessor.
+fn waits_for_old_lock(frame: &Frame, client: &ClientAttempt, wait: Interval) -> bool {
+    let activities = frame.run.trace.causes.activities_in(client.id, wait);
+    let mut holders = activities.filter_map(|own| match own.activity {
+        Activity::Waiting(Blocker::Holder(holder)) => Some(holder),
+        _ => None,
+    });
+    client.restarted_at.is_some()
+        && holders.next() == Some(client.id)
+        && holders.all(|holder| holder == client.id)
 }
 
 /// Labels a wait that never ends. The label is far to the right, where no write crosses the lane.
@@ -200,7 +212,9 @@ fn hangs(frame: &Frame, lane: Lane, client: &ClientAttempt) -> Drawing {
     if let Some(from) = client.leaked_at
         && let Some(tenure) = client.tenure
     {
-        let to = frame.run.tenures[tenure].span.to.min(client.finished_at).max(from);
+        let exit = client.crashed_at.or(client.shut_down_at);
+        let to =
+            frame.run.tenures[tenure].span.to.min(exit.unwrap_or(client.finished_at)).max(from);
         drawing += hollow_bar(Interval { from, to }, labels::leaked_lock(renewer));
     }
     drawing

@@ -146,7 +146,10 @@ fn ellipsis(frame: &Frame) -> Option<Drawing> {
     let leader = run.attempt_at(last.write.client, last.at);
     let is_stalled = leader.hangs.iter().chain(&leader.pauses).any(|span| span.to > last.at);
     let is_rejected = run.rejected_writes.last().is_some_and(|write| write.at > last.at);
-    let is_still_writing = leader.hold_ended_at == NEVER && !is_stalled && !is_rejected;
+    let is_still_writing = leader.process() == last.write.sender()
+        && leader.hold_ended_at == NEVER
+        && !is_stalled
+        && !is_rejected;
     let x = frame.x(last.at) + 22.0;
     let y = frame.storage.data.top - 6.0;
     let area = Rect::around(Point::new(x, y), 10.0, 2.0);

@@ -155,10 +155,9 @@ fn choose_bubble(frame: &Frame, client: &ClientAttempt, now: Time) -> Option<Spe
     if run.is_recurring() {
         return None;
     }
-    let is_accepted = run
-        .accepted_writes
-        .iter()
-        .any(|accepted| accepted.write.client == client.id && frame.has_reached(accepted.at));
+    let is_accepted = run.accepted_writes.iter().any(|accepted| {
+        accepted.write.sender() == client.process() && frame.has_reached(accepted.at)
+    });
     if is_accepted {
         let stopped =
             |client: &ClientAttempt| client.crashed_at.is_some() || client.aborted.is_some();

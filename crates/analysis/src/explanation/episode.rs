@@ -1,0 +1,327 @@
+//! Tells a run in episodes, one for each tenure or wait that goes wrong, and numbers their steps.
+//!
+//! The worst episode is the [chain](ChainBuilder::chain) that explains the headline. Another one is
+//! told only if it has a fault of its own. Without one, it merely repeats what a setting or an
+//! earlier fault has already been shown to cause.
+
+mod complications;
+mod restart;
+
+use locksim_model::activity::Activity;
+use locksim_model::causes::{FaultId, ObservedFault};
+use locksim_model::event::LockEndReason;
+use locksim_model::{ClientId, Interval, Time};
+
+use super::chain::{Chain, ChainBuilder};
+use super::harmless::Influence;
+use super::step::{
+    Ending, FaultRole, LockEnd, LockHazard, Progress, Rival, RivalAction, Step, StepKind,
+};
+use crate::assumption::hides_server;
+use crate::diagnosis::Cause;
+use crate::run::{NEVER, Run};
+use crate::sort::CompactSort as _;
+
+/// The episodes of a run.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Episodes {
+    /// The episode that explains the headline.
+    pub worst: Chain,
+    /// The other episodes, in the order in which they begin.
+    pub others: Vec<Chain>,
+}
+
+/// One step as a reader sees it, with a number and a marker.
+#[derive(Clone, PartialEq, Debug)]
+pub struct NumberedStep<'a> {
+    /// The index in the trace of the event that has the marker.
+    pub event: usize,
+    /// What the step says.
+    pub content: StepContent<'a>,
+}
+
+/// What a numbered step says.
+#[derive(Clone, PartialEq, Debug)]
+pub enum StepContent<'a> {
+    /// These parts of one episode, in the order of their events.
+    Parts(&'a Chain, Vec<&'a Step>),
+    /// The faults of the episodes for which no step is left.
+    Rest(Vec<ObservedFault>),
+}
+
+impl Episodes {
+    /// The largest number of steps of a run.
+    pub const MAX_STEPS: usize = 8;
+
+    pub(super) fn of(builder: &ChainBuilder) -> Episodes {
+        let mut episodes = Episodes { worst: builder.chain(), others: Vec::new() };
+        // If a leader only stalls, whatever ends its tenure later is another episode.
+        let is_stall = builder.is_about_progress()
+            && episodes.worst.has(|kind| matches!(kind, StepKind::LockKept(..)));
+        if !is_stall {
+            builder.add_complications(&mut episodes.worst);
+        }
+
+        let run = builder.run;
+        for index in 0..run.tenures.len() {
+            if episodes.unclaimed_faults(run).any(|fault| is_near_tenure(run, fault, index))
+                && has_gone_wrong(run, index)
+            {
+                episodes.add(builder.brief_chain(index), builder);
+            }
+        }
+        for chain in builder.failed_waits() {
+            episodes.add(chain, builder);
+        }
+        for job in run.jobs.iter().filter(|job| job.is_missed) {
+            if episodes.unexplained_faults(run).any(|fault| is_felt_in_period(run, fault, job.due))
+                && let Some(chain) = builder.unstarted_job_chain(job)
+            {
+                episodes.add(chain, builder);
+            }
+        }
+
+        episodes.others.compact_sort_by_key(Chain::first_event);
+        episodes.return_borrowed_faults();
+        episodes.end_at_handovers(run);
+        episodes.add_remaining_faults(builder);
+        episodes
+    }
+
+    /// Adds the faults to the worst episode that no episode names, although the outcome depends on them.
+    fn add_remaining_faults(&mut self, builder: &ChainBuilder) {
+        let run = builder.run;
+        let causes = &run.trace.causes;
+        let counts_stalls = builder.is_about_progress();
+        let is_built_in = run.chosen_faults().next().is_none();
+        for fault in causes.effects() {
+            if self.iter().any(|chain| chain.names(fault)) {
+                continue;
+            }
+
+            let is_stall = causes.activities.iter().flatten().any(|span| {
+                span.fault == Some(fault.id)
+                    && matches!(
+                        span.activity,
+                        Activity::Paused | Activity::Hung | Activity::Writing
+                    )
+            });
+            if counts_stalls && is_stall {
+                self.worst.add_complication(fault, Some(FaultRole::StallsLeader));
+                continue;
+            }
+
+            // The records do not show every way in which a fault can matter, such as a counter of
+            // tokens that a failover resets, or one clock jump that cancels another.
+            if is_built_in {
+                // A note on the assumption states which servers a scenario hides.
+                let is_needed = builder.is_needed(Cause::Fault(fault.fault), &self.worst);
+                if is_needed && !hides_server(&fault.fault) {
+                    self.worst.add_complication(fault, None);
+                }
+            } else if let Influence::Direct(class) = builder.influence(fault, self) {
+                let is_worse = class.is_violation() && class < run.trace.outcome.class();
+                let role = if is_worse { Some(FaultRole::PreventsWorse) } else { None };
+                self.worst.add_complication(fault, role);
+            }
+        }
+    }
+
+    /// Iterates over all episodes, starting with the worst.
+    pub fn iter(&self) -> impl Iterator<Item = &Chain> + Clone {
+        std::iter::once(&self.worst).chain(&self.others)
+    }
+
+    /// Iterates over the chosen faults that no episode names.
+    pub(super) fn unexplained_faults<'a>(
+        &'a self,
+        run: &'a Run,
+    ) -> impl Iterator<Item = &'a ObservedFault> {
+        run.chosen_faults().filter(|fault| !self.iter().any(|chain| chain.names(fault)))
+    }
+
+    /// Iterates over the chosen faults that no episode [claims](Chain::claims).
+    fn unclaimed_faults<'a>(&'a self, run: &'a Run) -> impl Iterator<Item = &'a ObservedFault> {
+        run.chosen_faults().filter(|fault| !self.iter().any(|chain| chain.claims(fault)))
+    }
+
+    /// Adds `chain` without what is already told, if it has a fault of its own.
+    fn add(&mut self, mut chain: Chain, builder: &ChainBuilder) {
+        let run = builder.run;
+        builder.add_complications(&mut chain);
+        let claimed = self.unclaimed_faults(run).find(|fault| chain.claims(fault));
+        let first =
+            claimed.or_else(|| self.unexplained_faults(run).find(|fault| chain.names(fault)));
+        let Some(start) = first.map(|fault| fault.event) else { return };
+
+        let is_told = |step: &Step| match step.kind {
+            // A later fault stays, or this step would rely on one that has not been introduced.
+            StepKind::Complication(fault, _) => {
+                fault.event < start && self.iter().any(|other| other.names(&fault))
+            }
+            _ => self.iter().flat_map(Chain::parts).any(|other| other.is_about_same(step)),
+        };
+        chain.steps.retain(|step| !is_told(step));
+        chain.complications.retain(|step| !is_told(step));
+        restart::shorten(&mut chain, run);
+        self.others.push(chain);
+    }
+
+    /// Removes each fault from the episodes that it only delays, if another episode claims it.
+    fn return_borrowed_faults(&mut self) {
+        let claimed: Vec<FaultId> = (self.iter())
+            .flat_map(|chain| chain.faults().filter(|fault| chain.claims(fault)))
+            .map(|fault| fault.id)
+            .collect();
+        for chain in std::iter::once(&mut self.worst).chain(&mut self.others) {
+            chain.complications.retain(|step| {
+                !step.is_borrowed() || step.fault().is_none_or(|fault| !claimed.contains(&fault.id))
+            });
+        }
+    }
+
+    /// Keeps an episode from saying what its successor does, if the next episode tells that.
+    fn end_at_handovers(&mut self, run: &Run) {
+        let told: Vec<Option<usize>> = self.iter().map(|chain| chain.tenure).collect();
+        for chain in std::iter::once(&mut self.worst).chain(&mut self.others) {
+            for Step { event, kind } in &mut chain.steps {
+                if let StepKind::Rival(rival, Rival::Takeover(takeover)) = kind
+                    && matches!(takeover.action, RivalAction::Follows | RivalAction::Writes)
+                    && let Some(index) = run
+                        .tenures
+                        .iter()
+                        .rposition(|tenure| tenure.client == *rival && tenure.event <= *event)
+                    && told.contains(&Some(index))
+                    && let Some(acquired) = run.acquired_event(&run.tenures[index])
+                {
+                    *event = acquired;
+                    takeover.action = RivalAction::Nothing;
+                }
+            }
+        }
+    }
+
+    /// Returns at most [`Episodes::MAX_STEPS`] steps, in the order of their events.
+    pub fn numbered_steps(&self) -> Vec<NumberedStep<'_>> {
+        let mut steps = detailed_steps(&self.worst);
+        let room = Episodes::MAX_STEPS - steps.len();
+        let told = if self.others.len() > room { room - 1 } else { self.others.len() };
+        let (told, rest) = self.others.split_at(told);
+
+        steps.extend(told.iter().map(|chain| NumberedStep {
+            event: chain.first_event(),
+            content: StepContent::Parts(chain, chain.parts()),
+        }));
+        steps.compact_sort_by_key(|step| step.event);
+        if let Some((last, previous)) = rest.last().zip(steps.last()) {
+            let faults = rest.iter().flat_map(Chain::faults).collect();
+            let event = last.first_event().max(previous.event);
+            steps.push(NumberedStep { event, content: StepContent::Rest(faults) });
+        }
+        steps
+    }
+}
+
+/// Returns up to [`Chain::MAX_STEPS`] steps for an episode. A complication for which there is no
+/// room joins the fault before it, or else the step after it.
+fn detailed_steps(chain: &Chain) -> Vec<NumberedStep<'_>> {
+    let mut groups: Vec<Vec<&Step>> = chain.parts().into_iter().map(|part| vec![part]).collect();
+    let is_complication = |part: &&Step| !chain.steps.contains(part);
+    while groups.len() > Chain::MAX_STEPS
+        && let Some(index) = groups.iter().position(|group| group.iter().all(is_complication))
+    {
+        let follows_fault =
+            index > 0 && groups[index - 1].iter().all(|part| part.fault().is_some());
+        let first = if follows_fault || index + 1 == groups.len() { index - 1 } else { index };
+        let second = groups.remove(first + 1);
+        groups[first].extend(second);
+    }
+
+    let steps = groups.into_iter().map(|parts| {
+        let main = parts.iter().copied().find(|part| !is_complication(part)).unwrap_or(parts[0]);
+        NumberedStep { event: main.event, content: StepContent::Parts(chain, parts) }
+    });
+    steps.collect()
+}
+
+/// Returns whether `fault` can belong to the tenure at `index`. This spares building a chain for each
+/// of the thousands of tenures that a setting can make go wrong.
+fn is_near_tenure(run: &Run, fault: &ObservedFault, index: usize) -> bool {
+    let start = |index: Option<usize>| run.tenures.get(index?).map(|tenure| tenure.span.from);
+    // A waiter can be hit as many tenures earlier as there are clients ahead of it.
+    let from = start(index.checked_sub(ClientId::MAX)).unwrap_or(Time::ZERO);
+    let to = start(Some(index + ClientId::MAX)).unwrap_or(NEVER);
+    let is_ending = run.tenures[index].ending_fault().is_some_and(|ending| ending.id() == fault.id);
+    let last = if fault.span.to == NEVER { fault.span.from } else { fault.span.to };
+    is_ending || (fault.span.from <= to && from <= last)
+}
+
+/// Returns whether `fault` holds up a client in the job period that begins at `due`.
+fn is_felt_in_period(run: &Run, fault: &ObservedFault, due: Time) -> bool {
+    let period =
+        Interval { from: due, to: due + run.setup().workload.period().unwrap_or_default() };
+    run.setup().client_ids().any(|client| {
+        run.trace.causes.activities_in(client, period).any(|span| span.fault == Some(fault.id))
+    })
+}
+
+/// Returns whether the tenure at `index` costs its holder the lock or its work, or lets a write
+/// through that the lock does not protect.
+pub(super) fn has_gone_wrong(run: &Run, index: usize) -> bool {
+    let tenure = &run.tenures[index];
+    let is_lost = tenure.end_reason.is_some_and(|reason| reason != LockEndReason::Released);
+    let is_stuck = tenure.span.to == NEVER && run.trace.outcome.is_stuck();
+    if is_lost || is_stuck {
+        return true;
+    }
+
+    run.attempts().filter(|attempt| attempt.tenure == Some(index)).any(|attempt| {
+        let has_stopped = attempt.exited_at().is_some() || attempt.hangs_forever();
+        let is_done = !run.workload().is_leader() && run.writes_of(attempt).next().is_some();
+        let is_overdue = |at| !run.is_lease_suspended(attempt.id, at);
+        attempt.aborted.is_some()
+            || (has_stopped && !is_done)
+            || run.rejected_writes.iter().any(|write| run.is_sent_in(&write.sent, attempt))
+            || (run.writes_of(attempt))
+                .any(|write| !write.has_lock || (!write.has_lease && is_overdue(write.at)))
+    })
+}
+
+impl ChainBuilder<'_> {
+    /// Returns the chain for a tenure that has only one numbered step.
+    fn brief_chain(&self, index: usize) -> Chain {
+        let holder = self.holder(index);
+        let mut chain = self.follow_to_end(index);
+        let missed = holder.attempt.period.filter(|period| {
+            let is_own = holder.attempt.tenure == Some(index);
+            is_own && self.run.jobs.iter().any(|job| job.period == *period && job.is_missed)
+        });
+        let has_ending = chain.has(|kind| matches!(kind, StepKind::Ending(..)));
+        chain.steps.retain(|step| match step.kind {
+            StepKind::Disruption(_, LockHazard::None(_))
+            | StepKind::Rival(_, Rival::Skips { .. } | Rival::AwaitsRelease { .. })
+            | StepKind::Ending(_, Ending::Completes(None)) => false,
+            // Beside a lost write, it does not matter that another late one does no damage.
+            StepKind::Ending(_, Ending::HarmlessWrite(..)) => {
+                self.run.trace.outcome.lost_updates == 0 || !self.run.workload().is_leader()
+            }
+            // The job is missed when its holder stops, whatever then becomes of the lock.
+            StepKind::LockEnd(..) => missed.is_none() || has_ending,
+            _ => true,
+        });
+        for step in &mut chain.steps {
+            match &mut step.kind {
+                StepKind::LockEnd(_, LockEnd::Expired { timer, .. }) => timer.timing = None,
+                StepKind::Disruption(
+                    _,
+                    LockHazard::Fault { progress: progress @ Progress::Started, .. },
+                ) => *progress = Progress::Working,
+                _ => {}
+            }
+        }
+        if let Some((period, last)) = missed.zip(chain.steps.last()) {
+            chain.steps.push(Step { event: last.event, kind: StepKind::JobMissed(period) });
+        }
+        chain
+    }
+}

@@ -1,0 +1,329 @@
+//! Finds the faults that belong to an episode, by what [`Trace::causes`](locksim_model::Trace::causes)
+//! records: that they stop a client, block a message or end the lock.
+
+use locksim_model::activity::{Activity, Blocker};
+use locksim_model::causes::{FaultId, LeasePeriod, ObservedFault};
+use locksim_model::event::{LockEndReason, MessageTopic};
+use locksim_model::{ClientId, Duration, EventKind, Interval, RenewalPolicy, Time};
+
+use super::{has_gone_wrong, restart};
+use crate::assumption::hides_server;
+use crate::explanation::chain::{Chain, ChainBuilder};
+use crate::explanation::ending;
+use crate::explanation::holder::Holder;
+use crate::explanation::step::{
+    Ending, ExpiryCause, FaultRole, LockEnd, LockHazard, Rival, StepKind,
+};
+use crate::run::{NEVER, Run};
+
+/// The faults of an episode, each with its role unless that is obvious.
+struct EpisodeFaults<'a> {
+    run: &'a Run,
+    list: Vec<(FaultId, Option<FaultRole>)>,
+}
+
+impl ChainBuilder<'_> {
+    /// Adds each fault to `chain` that belongs to it, and that none of its steps names.
+    pub(super) fn add_complications(&self, chain: &mut Chain) {
+        let run = self.run;
+        let mut faults = EpisodeFaults { run, list: Vec::new() };
+        if let Some(index) = chain.tenure {
+            let holder = self.holder(index);
+            let is_chosen = run.chosen_faults().next().is_some();
+            if is_chosen && holder.halting_fault().is_some_and(|halt| !chain.names(halt)) {
+                chain.complications.extend(ending::late_exit(&holder).or_else(|| holder.halt()));
+            }
+            // The time without a leader counts from when the last one steps down.
+            let stops = |kind: &StepKind| {
+                matches!(
+                    kind,
+                    StepKind::Ending(_, Ending::Abort { .. } | Ending::KeepsWorking { .. })
+                )
+            };
+            if run.has_several_faults() && run.workload().is_leader() && !chain.has(stops) {
+                chain.complications.extend(ending::abort(run, holder.attempt));
+            }
+            faults.add_lock_faults(&holder);
+            faults.add_server_faults(&holder);
+            faults.add_holder_faults(&holder);
+        }
+        for step in &chain.steps {
+            faults.add_step_faults(step.event, &step.kind, chain.tenure);
+        }
+
+        for (id, role) in faults.list {
+            let Some(fault) = self.run.chosen_faults().find(|fault| fault.id == id) else {
+                continue;
+            };
+            let is_stated = hides_server(&fault.fault)
+                && chain
+                    .has(|kind| matches!(kind, StepKind::Disruption(_, LockHazard::BareMajority)))
+                && chain.tenure.is_some_and(|index| fault.event < run.tenures[index].event);
+            if is_stated && !chain.names(fault) {
+                chain.hidden_servers.push(*fault);
+            }
+            chain.add_complication(fault, role);
+        }
+        chain.introduce_holder_once();
+        if let Some(index) = chain.tenure {
+            chain.complications.extend(restart::new_process(&self.holder(index), chain));
+        }
+    }
+}
+
+impl EpisodeFaults<'_> {
+    /// Adds the faults that end the lock, or keep the holder's renewals or release from the service.
+    fn add_lock_faults(&mut self, holder: &Holder) {
+        let Holder { client, tenure, attempt, .. } = *holder;
+        let causes = &self.run.trace.causes;
+        let stopped_at = attempt.aborted.map(|(at, _)| at).or(attempt.lease_expired_at);
+        let period = match stopped_at {
+            Some(at) if at < tenure.span.to => causes.period_at(client, at).copied(),
+            _ if tenure.end_reason == Some(LockEndReason::Expired) => {
+                tenure.end.and_then(|end| end.period)
+            }
+            _ => None,
+        };
+        let confirmed_at = attempt.renewals.last().copied().unwrap_or(tenure.span.from);
+        let since = match period {
+            Some(period) => Some(period.lease.from),
+            None if stopped_at.is_some() => Some(confirmed_at),
+            None => None,
+        };
+
+        let mut add_streaks = |topic, since: Time, role| {
+            let streaks = self.run.failed_messages(attempt, topic).filter(|streak| {
+                since <= streak.last
+                    && streak.first <= tenure.span.to
+                    && streak.header.route.server().is_none()
+            });
+            self.list.extend(streaks.map(|streak| (streak.fault, Some(role))));
+        };
+        if let Some(since) = since {
+            add_streaks(MessageTopic::Renewal, since, FaultRole::BlocksRenewal(client));
+        }
+        add_streaks(MessageTopic::Release, tenure.span.from, FaultRole::BlocksRelease(client));
+
+        for exit in causes.effects().filter(|observed| observed.fault.kind.ends_process()) {
+            self.add_exit(holder, exit);
+        }
+
+        if let Some(end) = tenure.end
+            && tenure.end_reason != Some(LockEndReason::Released)
+        {
+            if let Some(LeasePeriod { lease, restarted_by: Some(last), .. }) = end.period {
+                // Only the last restart of a lease is recorded, but each earlier recovery was one too.
+                let has_sessions = !self.run.setup().profile().is_timed_by_waiters();
+                let restarts = causes.effects().filter(|fault| {
+                    let is_election =
+                        self.run.trace.events[fault.event].kind == EventKind::LeaderLost;
+                    let is_earlier = (lease.from..causes[last].span.to).contains(&fault.span.to);
+                    fault.id == last
+                        || has_sessions && is_earlier && (is_election || fault.is_outage())
+                });
+                self.list.extend(restarts.map(|fault| (fault.id, Some(FaultRole::ProlongsLock))));
+            }
+            self.list.extend(end.fault.map(|fault| (fault.id(), None)));
+        }
+    }
+
+    /// Adds `exit` if it ends a process that has the lock of `holder`, at a time when that matters.
+    fn add_exit(&mut self, holder: &Holder, exit: &ObservedFault) {
+        let Holder { run, client, tenure, attempt, .. } = *holder;
+        let event = &run.trace.events[exit.event];
+        let is_own = event.client() == Some(client) && tenure.belongs_to(event.process_of(client));
+        if !is_own || !(tenure.span.from..=tenure.span.to).contains(&event.at) {
+            return;
+        }
+
+        let last_activity =
+            run.trace.causes.activity_before(client, event.at).map(|last| last.activity);
+        let is_lost = tenure.end_reason.is_some_and(|reason| reason != LockEndReason::Released);
+        let role = match last_activity {
+            _ if event.generation < attempt.generation => Some(FaultRole::HandsLockOn),
+            Some(Activity::Releasing) if is_lost => Some(FaultRole::EndsRelease),
+            Some(Activity::Hung | Activity::Writing) if has_gone_wrong(run, holder.index) => None,
+            _ => return,
+        };
+        self.list.push((exit.id, role));
+    }
+
+    /// Adds the faults of single servers, if together they cost the holder its majority.
+    fn add_server_faults(&mut self, holder: &Holder) {
+        let Holder { client, tenure, attempt, .. } = *holder;
+        let trace = &self.run.trace;
+        let topics = [MessageTopic::Request, MessageTopic::Renewal];
+        let streaks = || topics.iter().flat_map(|topic| self.run.failed_messages(attempt, *topic));
+        let removes_key = |event: usize| {
+            trace.effects_of(event).iter().any(|effect| {
+                matches!(effect.kind, EventKind::KeyRemoved { client: id, .. } if id == client)
+                    && (tenure.span.from..=tenure.span.to).contains(&effect.at)
+            })
+        };
+        let faults = trace.causes.effects().filter(|observed| {
+            let is_blocking = || streaks().any(|streak| streak.fault == observed.id);
+            observed.fault.target.server().is_some()
+                && observed.span.from <= tenure.span.to
+                && (removes_key(observed.event) || is_blocking())
+        });
+
+        let profile = self.run.setup().profile();
+        let is_ended_by_server = (tenure.ending_fault())
+            .is_some_and(|ending| trace.causes[ending.id()].fault.target.server().is_some());
+        let is_majority_lost = is_ended_by_server
+            || (attempt.aborted.is_some() || attempt.lock_lost_at.is_some())
+                && faults.clone().count() > (profile.servers - profile.majority()).into();
+        if profile.servers > 1 && is_majority_lost {
+            let role = Some(FaultRole::CostsServer(client));
+            self.list.extend(faults.map(|observed| (observed.id, role)));
+        }
+    }
+
+    /// Adds the faults that stop the holder, or that hold it up while its lease runs out or before a
+    /// late write.
+    fn add_holder_faults(&mut self, holder: &Holder) {
+        let Holder { client, tenure, attempt, index, .. } = *holder;
+        let run = self.run;
+        if !has_gone_wrong(run, index) {
+            return;
+        }
+
+        let lost_at = attempt.lease_expired_at.unwrap_or(NEVER).min(tenure.span.to);
+        let is_overrun = run.setup().clients[client].renewal == RenewalPolicy::Never
+            && run.setup().profile().expires()
+            && (attempt.lease_expired_at).is_some_and(|at| at <= attempt.hold_ended_at);
+        let stopped_at = lost_at.min(attempt.exited_at().unwrap_or(NEVER));
+        let from = if is_overrun { tenure.span.from } else { stopped_at };
+        let arrivals = holder.sent_writes().filter_map(|write| write.arrival);
+        let last_write = arrivals.max().map_or(Time::ZERO, |event| run.trace.events[event].at);
+        let to = attempt.lock_lost_at.map_or(last_write.max(lost_at), |_| NEVER);
+        let stalls = run.trace.causes.activities[client.index()].iter().filter(|activity| {
+            let is_stall = !matches!(activity.activity, Activity::Waiting(_) | Activity::Dead);
+            // Once its only write is on its way, it does not matter whether the client runs.
+            let is_needed = activity.span.from < attempt.hold_ended_at
+                && (run.workload().is_leader()
+                    || attempt.write_sent_at.is_none_or(|sent| activity.span.from < sent));
+            is_stall && is_needed && from <= activity.span.to && activity.span.from <= to
+        });
+        self.list.extend(stalls.filter_map(|activity| {
+            let is_held = tenure.span.contains(activity.span.from);
+            let is_process = matches!(activity.activity, Activity::Paused | Activity::Hung);
+            Some((
+                activity.fault?,
+                if is_held && is_process { Some(FaultRole::StallsHolder) } else { None },
+            ))
+        }));
+
+        for write in holder.sent_writes() {
+            // A shutdown waits for the write.
+            let deadline = lost_at.min(attempt.shut_down_at.unwrap_or(NEVER));
+            let is_in_time = write.arrival.is_some_and(|at| run.trace.events[at].at < deadline);
+            if !is_in_time {
+                self.list.extend(write.fault.or(write.blocked_by).map(|id| (id, None)));
+            }
+        }
+    }
+
+    /// Adds the faults on which a step relies that is about another client than the holder of `tenure`.
+    fn add_step_faults(&mut self, event: usize, kind: &StepKind, tenure: Option<usize>) {
+        let run = self.run;
+        let at = run.trace.events[event].at;
+        let ended_at = tenure.map_or(Time::ZERO, |index| run.tenures[index].span.to);
+        match *kind {
+            StepKind::Rival(client, Rival::Takeover(_) | Rival::LeadsAgain { .. }) => {
+                let to = run.attempt_at(client, at).acquired_at.unwrap_or(at);
+                if let Some(index) = tenure {
+                    self.add_timer_resets(client, index, to);
+                }
+                let outage = tenure.and_then(|index| run.tenures[index].end?.outage);
+                let from = outage.map_or(ended_at, |id| run.trace.causes[id].span.from);
+                let waits = run
+                    .trace
+                    .causes
+                    .activities_in(client, Interval { from: from.min(ended_at), to });
+                self.list.extend(waits.filter_map(|activity| {
+                    // A client that is paused outside a wait has not asked for the lock yet.
+                    let is_waiting = activity.activity != Activity::Paused;
+                    Some((
+                        activity.fault?,
+                        if is_waiting { Some(FaultRole::DelaysHandover) } else { None },
+                    ))
+                }));
+            }
+            // The step says that the lease expires during the outage.
+            StepKind::LockEnd(_, LockEnd::Expired { cause: ExpiryCause::ReleaseLost(_), .. }) => {
+                let outage = tenure.and_then(|index| run.tenures[index].end?.outage);
+                self.list.extend(outage.map(|id| (id, None)));
+            }
+            StepKind::Rival(_, Rival::Skips { period, .. }) | StepKind::JobMissed(period) => {
+                let job = run.jobs.iter().find(|job| job.period == period && job.is_missed);
+                if let Some(job) = job
+                    && !run.is_job_started(period)
+                {
+                    // The span includes the instant at which the last timer fires.
+                    let last_timer = job.due + run.setup().last_start().since(Time::ZERO);
+                    let to = at.max(last_timer + Duration::from_micros(1));
+                    for client in run.setup().client_ids() {
+                        let span = Interval { from: job.due, to };
+                        let stops =
+                            run.trace.causes.activities_in(client, span).filter(|activity| {
+                                matches!(activity.activity, Activity::Dead | Activity::Paused)
+                            });
+                        let role = Some(FaultRole::MissesJob(period));
+                        self.list
+                            .extend(stops.filter_map(|activity| Some((activity.fault?, role))));
+                        self.add_obstacles(client, span);
+                    }
+                }
+            }
+            StepKind::Rival(_, Rival::AwaitsRelease { .. } | Rival::UnusedGrant { .. }) => {}
+            StepKind::Rival(client, _) => {
+                let attempt = run.attempt_of(event);
+                let to = attempt.aborted.map_or(NEVER, |(at, _)| at);
+                self.add_obstacles(client, Interval { from: attempt.started_at, to });
+            }
+            // A successor that is held up between its read and its write lets the late write in.
+            StepKind::Ending(client, Ending::Overwrite { .. } | Ending::Rejection(..))
+                if let Some(write) = run.trace.causes.write_at(event)
+                    && let writer = run.attempt_of(write.event)
+                    && writer.tenure != tenure =>
+            {
+                let span = Interval { from: writer.acquired_at.unwrap_or(at), to: at };
+                let stalls = run.trace.causes.activities_in(client, span);
+                let faults = stalls.filter_map(|activity| activity.fault).chain(write.fault);
+                self.list.extend(faults.map(|id| (id, None)));
+            }
+            _ => {}
+        }
+    }
+
+    /// Adds the restarts of a `waiter` that times the lease of the tenure at `index` itself, from when
+    /// that is no longer renewed until the waiter acquires the lock `at`.
+    fn add_timer_resets(&mut self, waiter: ClientId, index: usize, at: Time) {
+        let run = self.run;
+        let Some(period) = run.tenures[index].end.and_then(|end| end.period) else { return };
+        let restarts = run.trace.causes.effects().filter(|observed| {
+            observed.fault.restarts_client()
+                && observed.fault.target.client() == Some(waiter)
+                && (period.lease.from..at).contains(&observed.span.to)
+        });
+        if run.setup().profile().is_timed_by_waiters()
+            && run.tenures[index].end_reason == Some(LockEndReason::Expired)
+        {
+            self.list.extend(restarts.map(|restart| (restart.id, Some(FaultRole::ResetsTimer))));
+        }
+    }
+
+    /// Adds the faults that keep `client` from the lock during `span`.
+    fn add_obstacles(&mut self, client: ClientId, span: Interval) {
+        for activity in self.run.trace.causes.activities_in(client, span) {
+            let role = match activity.activity {
+                Activity::Waiting(Blocker::Outage | Blocker::OwnFault) => {
+                    Some(FaultRole::BlocksWaiter(client))
+                }
+                _ => None,
+            };
+            self.list.extend(activity.fault.map(|id| (id, role)));
+        }
+    }
+}

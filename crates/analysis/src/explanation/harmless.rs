@@ -1,0 +1,238 @@
+//! Says why each fault that belongs to no episode is harmless.
+
+use locksim_model::causes::ObservedFault;
+use locksim_model::event::LockEndReason;
+use locksim_model::{ClientId, Fault, FaultKind, Outcome, OutcomeClass, Property, Start, Target};
+use locksim_params::Scenario;
+
+use super::chain::{Chain, ChainBuilder};
+use super::episode::Episodes;
+use super::holder::{Holder, affects};
+use super::step::Protection;
+use crate::diagnosis::{Cause, is_violated, rerun_without, shifts_faults};
+use crate::run::{NEVER, Run};
+
+/// A fault that costs no lock, update or job.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub enum HarmlessFault {
+    /// It takes effect, but is harmless for this reason.
+    Survived(ObservedFault, HarmlessReason),
+    /// It is harmless in itself for this reason, but shifts events on whose timing the outcome depends.
+    Shifts(ObservedFault, HarmlessReason),
+    /// It never takes effect. Contains its client, if the reason is that this client is not running.
+    Inactive(Fault, Option<ClientId>),
+}
+
+/// The reason why a fault that takes effect is harmless.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub enum HarmlessReason {
+    /// This mechanism preserves the lock of this holder.
+    Protected(ClientId, Protection),
+    /// It ends before the lease does.
+    WithinLease,
+    /// It is an outage, during which no lease expires.
+    LeaseSuspended,
+    /// The write of this holder still arrives under its lock.
+    WriteInTime(ClientId),
+    /// This holder has already written.
+    AlreadyWritten(ClientId),
+    /// No message is sent that it could block.
+    NoTraffic,
+    /// It only holds up this client, which waits for the lock.
+    DelaysWaiter(ClientId),
+    /// It hits this client, which does not hold the lock.
+    NotHolder(ClientId),
+    /// No client that it affects is using the lock.
+    NoHolder,
+    /// This holder loses its lock meanwhile, but the fault blocks none of its renewals.
+    NoBlockedRenewal(ClientId),
+    /// This holder keeps its lock, for another reason.
+    LockUnchanged(ClientId),
+}
+
+/// What a rerun shows about a fault that no record ties to an episode.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub(super) enum Influence {
+    /// The run ends in the same way without it.
+    None,
+    /// The run ends differently without it, but only because it shifts other events in time.
+    Timing,
+    /// The other faults hit the same holders without it, and the run then has this class.
+    Direct(OutcomeClass),
+}
+
+impl HarmlessFault {
+    fn misses_holders(&self) -> bool {
+        use HarmlessReason::{NoHolder, NotHolder};
+        matches!(self, HarmlessFault::Survived(_, NoHolder | NotHolder(_)))
+    }
+}
+
+impl ChainBuilder<'_> {
+    /// Returns the faults that no episode names: those that take effect, in order, and then the rest.
+    pub(super) fn harmless_faults(&self, episodes: &Episodes) -> Vec<HarmlessFault> {
+        let run = self.run;
+        let survived = |fault: &ObservedFault| HarmlessFault::Survived(*fault, self.reason(fault));
+        let classify = |fault: &ObservedFault| match self.influence(fault, episodes) {
+            Influence::None => survived(fault),
+            Influence::Timing | Influence::Direct(_) => {
+                HarmlessFault::Shifts(*fault, self.reason(fault))
+            }
+        };
+        let mut faults: Vec<HarmlessFault> =
+            episodes.unexplained_faults(run).map(classify).collect();
+
+        let mut inactive = run.setup().faults.to_vec();
+        for observed in self.faults {
+            if let Some(index) = inactive.iter().position(|fault| *fault == observed.fault) {
+                inactive.remove(index);
+            }
+        }
+        // The fault of a built-in scenario needs a note only if the verdict would seem to ignore it.
+        if run.params().scenario != Scenario::Custom {
+            inactive.retain(|fault| self.diagnosis.causes().contains(&Cause::Fault(*fault)));
+            if self.diagnosis.class == OutcomeClass::Safe
+                && episodes.worst.faults().next().is_none()
+            {
+                faults
+                    .extend(self.faults.last().map(survived).filter(HarmlessFault::misses_holders));
+            }
+        }
+
+        faults.extend(inactive.into_iter().map(|fault| {
+            let has_exited = |client: &ClientId| {
+                let Start::At(at) = fault.start else { return false };
+                let attempt = run.attempt_at(*client, at);
+                let exit = attempt.exited_at();
+                exit.unwrap_or(attempt.finished_at) <= at
+            };
+            HarmlessFault::Inactive(fault, fault.target.client().filter(has_exited))
+        }));
+        faults
+    }
+
+    /// Runs the simulation again without `fault`, and without those that share its effect.
+    pub(super) fn influence(&self, fault: &ObservedFault, episodes: &Episodes) -> Influence {
+        let run = self.run;
+        let sharing = self.faults.iter().filter(|other| other.id == fault.id);
+        let causes: Vec<Cause> = sharing.map(|other| Cause::Fault(other.fault)).collect();
+        let without =
+            Outcome::with_budget(&rerun_without(&run.resolved, &run.trace, &causes), self.budget);
+
+        let is_same = |property: &Property| {
+            is_violated(*property, &without) == is_violated(*property, &run.trace.outcome)
+        };
+        if without.class() == OutcomeClass::Incomplete || Property::ALL.iter().all(is_same) {
+            return Influence::None;
+        }
+        let others: Vec<ObservedFault> = episodes.iter().flat_map(Chain::faults).collect();
+        // A pause that is over before anything goes wrong leaves nothing behind but a delay.
+        let is_early_pause = fault.fault.kind == FaultKind::Pause
+            && !others.is_empty()
+            && others.iter().all(|other| fault.span.to <= other.span.from);
+        if is_early_pause || shifts_faults(run, &causes, &others, self.budget) {
+            Influence::Timing
+        } else {
+            Influence::Direct(without.class())
+        }
+    }
+
+    fn reason(&self, observed: &ObservedFault) -> HarmlessReason {
+        let run = self.run;
+        let Fault { kind, target, .. } = observed.fault;
+        let is_hit = |index: &usize| {
+            let tenure = &run.tenures[*index];
+            let holders = run.attempts().filter(|attempt| attempt.tenure == Some(*index));
+            let until =
+                holders.map(|holder| holder.hold_ended_at).max().unwrap_or(tenure.span.from);
+            // What a server does to a lock does not depend on whether the holder is still at work.
+            let until =
+                if target.client().is_none() && !observed.is_outage() { NEVER } else { until };
+            affects(observed, tenure.client, run)
+                && observed.overlaps(tenure.span.from, until.min(tenure.span.to))
+        };
+        let holder = (0..run.tenures.len()).find(is_hit).map(|index| self.holder(index));
+        if let Some(holder) = &holder
+            && let Some(protection) = holder.immunity(observed)
+            && (protection != Protection::Majority
+                || kind.is_clock_change()
+                || !is_lost(holder, observed))
+        {
+            return HarmlessReason::Protected(holder.client, protection);
+        }
+
+        let is_network = kind == FaultKind::Partition || observed.is_outage();
+        let mut streaks = run.trace.causes.failed_messages.iter();
+        if is_network && streaks.all(|streak| streak.fault != observed.id) {
+            return HarmlessReason::NoTraffic;
+        }
+        match holder {
+            Some(holder) => reason_for_holder(run, observed, &holder),
+            None => reason_without_holder(run, observed),
+        }
+    }
+}
+
+/// Returns why a fault is harmless that hits `holder` while it works.
+fn reason_for_holder(run: &Run, observed: &ObservedFault, holder: &Holder) -> HarmlessReason {
+    let Holder { client, attempt, .. } = *holder;
+    let Fault { kind, target, .. } = observed.fault;
+    let span = observed.span;
+    let write = run.writes_of(attempt).find(|write| match target.writer() {
+        Some(_) => write.sent.fault == Some(observed.id),
+        None => !run.workload().is_leader() && write.at <= span.to,
+    });
+    match write {
+        Some(write) if write.event < observed.event => {
+            return HarmlessReason::AlreadyWritten(client);
+        }
+        Some(write) if write.has_lock && ![FaultKind::Pause, FaultKind::Hang].contains(&kind) => {
+            return HarmlessReason::WriteInTime(client);
+        }
+        _ => {}
+    }
+
+    match holder.protection(Some(observed), observed.event).map(|(_, protection)| protection) {
+        _ if is_lost(holder, observed) => HarmlessReason::NoBlockedRenewal(client),
+        Some(Protection::LongerLease { .. }) => HarmlessReason::WithinLease,
+        Some(Protection::NoExpiryWithoutLeader) => HarmlessReason::LeaseSuspended,
+        Some(
+            protection @ (Protection::RenewalDuring(_)
+            | Protection::Connection
+            | Protection::Keepalive
+            | Protection::NoExpiry),
+        ) => HarmlessReason::Protected(client, protection),
+        _ => HarmlessReason::LockUnchanged(client),
+    }
+}
+
+/// Returns whether `holder` loses its lock before `fault` is over.
+fn is_lost(holder: &Holder, fault: &ObservedFault) -> bool {
+    holder.tenure.end_reason != Some(LockEndReason::Released)
+        && holder.tenure.span.to < fault.span.to
+}
+
+/// Returns why a fault is harmless that hits no holder while it works.
+fn reason_without_holder(run: &Run, observed: &ObservedFault) -> HarmlessReason {
+    let is_delayed = |client: &ClientId| {
+        run.waits(*client, observed.span).any(|(_, wait)| {
+            let holder = run.tenure_at(wait.span.to).map(|tenure| tenure.client);
+            wait.fault == Some(observed.id) && holder.is_none_or(|holder| holder == *client)
+        })
+    };
+    if let Some(waiter) = run.setup().client_ids().find(is_delayed) {
+        return HarmlessReason::DelaysWaiter(waiter);
+    }
+
+    let (Target::Client(client) | Target::Connection(client, _)) = observed.fault.target else {
+        return HarmlessReason::NoHolder;
+    };
+    if !run.holds_lock(client, observed.span.from) {
+        return HarmlessReason::NotHolder(client);
+    }
+    let mut writes = run.writes_of(run.attempt_at(client, observed.span.from));
+    if !run.workload().is_leader() && writes.any(|write| write.event < observed.event) {
+        return HarmlessReason::AlreadyWritten(client);
+    }
+    HarmlessReason::NoHolder
+}
