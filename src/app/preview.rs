@@ -23,7 +23,7 @@ use crate::app::state::previewed;
 
 /// Renders the summary, diagram and verdict, and returns whether it succeeded. There is no preview
 /// for long runs, quizzes, exercises, presentations, or URLs with a playback position. Nor has the
-/// page one if a notice would move it.
+/// page one if a notice would move it. The verdict on a custom run comes with the components.
 pub fn preview() -> bool {
     let Some(root) = find("#simulator") else { return false };
     let placement =
@@ -41,7 +41,7 @@ pub fn preview() -> bool {
 fn render_preview(query: &ResolvedQuery, placement: Placement) -> Option<()> {
     let container = browser::timeline_container()?;
     let spec = SceneSpec::of(query);
-    let scene = Scene::try_quick(spec, placement)?;
+    let scene = Scene::try_preview(spec, placement)?;
     let is_figure = placement == Placement::Embedded;
     if !is_figure && !scene.run.is_client_view {
         browser::set_root_attribute("data-panel", Panel::opened_by(query).map(Panel::attribute));
@@ -50,7 +50,9 @@ fn render_preview(query: &ResolvedQuery, placement: Placement) -> Option<()> {
 
     render_diagram(&container, &scene, is_figure)?;
     render_text(query, &scene, is_figure)?;
-    previewed::store(spec, placement, scene);
+    if scene.verdict.title != Verdict::PENDING_TITLE {
+        previewed::store(spec, placement, scene);
+    }
     Some(())
 }
 

@@ -35,6 +35,6 @@ pub mod table;
 
 pub use annotation::annotate;
 pub use diagnosis::diagnose;
-pub use explanation::{explain, explain_within};
+pub use explanation::{explain, explain_built_in_within, explain_within};
 pub use loss_ranges::data_loss_ranges;
 pub use run::Run;

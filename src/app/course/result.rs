@@ -5,13 +5,13 @@ use std::time::Duration;
 use leptos::prelude::*;
 use locksim_params::ResolvedQuery;
 use locksim_view::course::{Exercise, Grade, Grading};
+use locksim_view::text::Verdict;
 
 use crate::app::components::announcer::Announcer;
 use crate::app::components::caption::{CaptionSpace, CaptionText, PlayButton};
 use crate::app::context::use_timeline;
 use crate::app::state::run::RunState;
 use crate::app::state::url::UrlState;
-use crate::app::tasks::requests::PENDING_TEXT;
 use crate::app::tasks::slices::run_in_slices;
 
 type Answer = (&'static Exercise, ResolvedQuery);
@@ -123,7 +123,7 @@ pub fn ResultStrip(
         None if grader.needs_search.get() => {
             CaptionText::headline("Searching for a counterexample …".into())
         }
-        None => CaptionText::headline(PENDING_TEXT.into()),
+        None => CaptionText::headline(Verdict::PENDING_TITLE.into()),
     });
     let text = Memo::new(move |_| match &timeline.frame().playhead {
         Some(playhead) => CaptionText::headline(playhead.caption.clone()),

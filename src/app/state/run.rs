@@ -10,12 +10,13 @@ use leptos::prelude::*;
 use locksim_params::{Resolved, ResolvedQuery};
 use locksim_view::diagram::live::stand_in;
 use locksim_view::diagram::{PendingScene, Placement, Scene, SceneSpec};
+use locksim_view::text::Verdict;
 use locksim_view::text::run_summary;
 
 use super::player::PlayerState;
 use super::previewed;
 use super::url::UrlState;
-use crate::app::tasks::requests::{FollowUpRequest, PENDING_TEXT, VerdictRequest};
+use crate::app::tasks::requests::{FollowUpRequest, VerdictRequest};
 use crate::app::tasks::slices::run_in_slices;
 use crate::app::tasks::worker::WorkerResource;
 
@@ -136,7 +137,7 @@ impl RunState {
 
     /// Returns the text that replaces the verdict while the scene is pending.
     pub fn status(self) -> Option<&'static str> {
-        if self.is_pending() { Some(PENDING_TEXT) } else { None }
+        if self.is_pending() { Some(Verdict::PENDING_TITLE) } else { None }
     }
 
     /// Returns a one-sentence description of the run, or `None` while it is being simulated.

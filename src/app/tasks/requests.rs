@@ -7,9 +7,6 @@ use locksim_view::diagram::{SceneSpec, Verdicts};
 
 use super::worker::Request;
 
-/// The placeholder for a verdict that is still being computed.
-pub const PENDING_TEXT: &str = "Simulating this run …";
-
 /// A request to compute the verdicts that would take too long on the main thread.
 #[derive(Clone, Copy, PartialEq)]
 pub struct VerdictRequest(pub SceneSpec);

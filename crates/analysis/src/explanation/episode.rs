@@ -8,7 +8,7 @@ mod complications;
 mod restart;
 
 use locksim_model::activity::Activity;
-use locksim_model::causes::{FaultId, ObservedFault};
+use locksim_model::causes::{ActivitySpan, FaultId, ObservedFault};
 use locksim_model::event::LockEndReason;
 use locksim_model::{ClientId, Interval, Time};
 
@@ -53,12 +53,30 @@ impl Episodes {
     /// The largest number of steps of a run.
     pub const MAX_STEPS: usize = 8;
 
-    pub(super) fn of(builder: &ChainBuilder) -> Episodes {
+    pub(super) fn of_built_in(builder: &ChainBuilder) -> Episodes {
+        let mut worst = builder.chain();
+        if !builder.is_stall(&worst) {
+            worst.introduce_holder_once();
+        }
+        for fault in builder.run.trace.causes.effects() {
+            if worst.names(fault) {
+                continue;
+            }
+            if builder.stalls_leader(fault) {
+                worst.add_complication(fault, Some(FaultRole::StallsLeader));
+            // A note on the assumption states which servers a scenario hides.
+            } else if builder.is_needed(Cause::Fault(fault.fault), &worst)
+                && !hides_server(&fault.fault)
+            {
+                worst.add_complication(fault, None);
+            }
+        }
+        Episodes { worst, others: Vec::new() }
+    }
+
+    pub(super) fn of_custom(builder: &ChainBuilder) -> Episodes {
         let mut episodes = Episodes { worst: builder.chain(), others: Vec::new() };
-        // If a leader only stalls, whatever ends its tenure later is another episode.
-        let is_stall = builder.is_about_progress()
-            && episodes.worst.has(|kind| matches!(kind, StepKind::LockKept(..)));
-        if !is_stall {
+        if !builder.is_stall(&episodes.worst) {
             builder.add_complications(&mut episodes.worst);
         }
 
@@ -91,35 +109,19 @@ impl Episodes {
     /// Adds the faults to the worst episode that no episode names, although the outcome depends on them.
     fn add_remaining_faults(&mut self, builder: &ChainBuilder) {
         let run = builder.run;
-        let causes = &run.trace.causes;
-        let counts_stalls = builder.is_about_progress();
-        let is_built_in = run.chosen_faults().next().is_none();
-        for fault in causes.effects() {
+        for fault in run.chosen_faults() {
             if self.iter().any(|chain| chain.names(fault)) {
                 continue;
             }
 
-            let is_stall = causes.activities.iter().flatten().any(|span| {
-                span.fault == Some(fault.id)
-                    && matches!(
-                        span.activity,
-                        Activity::Paused | Activity::Hung | Activity::Writing
-                    )
-            });
-            if counts_stalls && is_stall {
+            if builder.stalls_leader(fault) {
                 self.worst.add_complication(fault, Some(FaultRole::StallsLeader));
                 continue;
             }
 
             // The records do not show every way in which a fault can matter, such as a counter of
             // tokens that a failover resets, or one clock jump that cancels another.
-            if is_built_in {
-                // A note on the assumption states which servers a scenario hides.
-                let is_needed = builder.is_needed(Cause::Fault(fault.fault), &self.worst);
-                if is_needed && !hides_server(&fault.fault) {
-                    self.worst.add_complication(fault, None);
-                }
-            } else if let Influence::Direct(class) = builder.influence(fault, self) {
+            if let Influence::Direct(class) = builder.influence(fault, self) {
                 let is_worse = class.is_violation() && class < run.trace.outcome.class();
                 let role = if is_worse { Some(FaultRole::PreventsWorse) } else { None };
                 self.worst.add_complication(fault, role);
@@ -288,6 +290,20 @@ pub(super) fn has_gone_wrong(run: &Run, index: usize) -> bool {
 }
 
 impl ChainBuilder<'_> {
+    /// Returns whether the leader of `chain` only stalls. Whatever ends its tenure later is another episode.
+    fn is_stall(&self, chain: &Chain) -> bool {
+        self.is_about_progress() && chain.has(|kind| matches!(kind, StepKind::LockKept(..)))
+    }
+
+    /// Returns whether `fault` adds to the time without progress that the headline states.
+    fn stalls_leader(&self, fault: &ObservedFault) -> bool {
+        let stalls = |span: &ActivitySpan| {
+            span.fault == Some(fault.id)
+                && matches!(span.activity, Activity::Paused | Activity::Hung | Activity::Writing)
+        };
+        self.is_about_progress() && self.run.trace.causes.activities.iter().flatten().any(stalls)
+    }
+
     /// Returns the chain for a tenure that has only one numbered step.
     fn brief_chain(&self, index: usize) -> Chain {
         let holder = self.holder(index);

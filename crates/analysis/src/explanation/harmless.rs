@@ -3,7 +3,6 @@
 use locksim_model::causes::ObservedFault;
 use locksim_model::event::LockEndReason;
 use locksim_model::{ClientId, Fault, FaultKind, Outcome, OutcomeClass, Property, Start, Target};
-use locksim_params::Scenario;
 
 use super::chain::{Chain, ChainBuilder};
 use super::episode::Episodes;
@@ -61,54 +60,58 @@ pub(super) enum Influence {
     Direct(OutcomeClass),
 }
 
-impl HarmlessFault {
-    fn misses_holders(&self) -> bool {
-        use HarmlessReason::{NoHolder, NotHolder};
-        matches!(self, HarmlessFault::Survived(_, NoHolder | NotHolder(_)))
-    }
-}
-
 impl ChainBuilder<'_> {
-    /// Returns the faults that no episode names: those that take effect, in order, and then the rest.
-    pub(super) fn harmless_faults(&self, episodes: &Episodes) -> Vec<HarmlessFault> {
-        let run = self.run;
-        let survived = |fault: &ObservedFault| HarmlessFault::Survived(*fault, self.reason(fault));
+    /// Returns the faults of a custom run that no episode names: those that take effect, in order, and
+    /// then the rest.
+    pub(super) fn harmless_custom_faults(&self, episodes: &Episodes) -> Vec<HarmlessFault> {
         let classify = |fault: &ObservedFault| match self.influence(fault, episodes) {
-            Influence::None => survived(fault),
+            Influence::None => HarmlessFault::Survived(*fault, self.reason(fault)),
             Influence::Timing | Influence::Direct(_) => {
                 HarmlessFault::Shifts(*fault, self.reason(fault))
             }
         };
-        let mut faults: Vec<HarmlessFault> =
-            episodes.unexplained_faults(run).map(classify).collect();
+        let active = episodes.unexplained_faults(self.run).map(classify);
+        let inactive = self.inactive_faults().into_iter().map(|fault| self.inactive(fault));
+        active.chain(inactive).collect()
+    }
 
-        let mut inactive = run.setup().faults.to_vec();
+    /// Returns the faults of a built-in scenario that the verdict would otherwise seem to ignore.
+    pub(super) fn harmless_built_in_faults(&self, episodes: &Episodes) -> Vec<HarmlessFault> {
+        let mut faults = Vec::new();
+        if self.diagnosis.class == OutcomeClass::Safe
+            && episodes.worst.faults().next().is_none()
+            && let Some(last) = self.faults.last()
+            && let reason @ (HarmlessReason::NoHolder | HarmlessReason::NotHolder(_)) =
+                self.reason(last)
+        {
+            faults.push(HarmlessFault::Survived(*last, reason));
+        }
+        for fault in self.inactive_faults() {
+            if self.diagnosis.causes().contains(&Cause::Fault(fault)) {
+                faults.push(self.inactive(fault));
+            }
+        }
+        faults
+    }
+
+    /// Returns the faults that never take effect.
+    fn inactive_faults(&self) -> Vec<Fault> {
+        let mut inactive = self.run.setup().faults.to_vec();
         for observed in self.faults {
             if let Some(index) = inactive.iter().position(|fault| *fault == observed.fault) {
                 inactive.remove(index);
             }
         }
-        // The fault of a built-in scenario needs a note only if the verdict would seem to ignore it.
-        if run.params().scenario != Scenario::Custom {
-            inactive.retain(|fault| self.diagnosis.causes().contains(&Cause::Fault(*fault)));
-            if self.diagnosis.class == OutcomeClass::Safe
-                && episodes.worst.faults().next().is_none()
-            {
-                faults
-                    .extend(self.faults.last().map(survived).filter(HarmlessFault::misses_holders));
-            }
-        }
+        inactive
+    }
 
-        faults.extend(inactive.into_iter().map(|fault| {
-            let has_exited = |client: &ClientId| {
-                let Start::At(at) = fault.start else { return false };
-                let attempt = run.attempt_at(*client, at);
-                let exit = attempt.exited_at();
-                exit.unwrap_or(attempt.finished_at) <= at
-            };
-            HarmlessFault::Inactive(fault, fault.target.client().filter(has_exited))
-        }));
-        faults
+    fn inactive(&self, fault: Fault) -> HarmlessFault {
+        let has_exited = |client: &ClientId| {
+            let Start::At(at) = fault.start else { return false };
+            let attempt = self.run.attempt_at(*client, at);
+            attempt.exited_at().unwrap_or(attempt.finished_at) <= at
+        };
+        HarmlessFault::Inactive(fault, fault.target.client().filter(has_exited))
     }
 
     /// Runs the simulation again without `fault`, and without those that share its effect.

@@ -8,7 +8,7 @@ use super::chain::{Chain, ChainBuilder};
 use super::downtime::{Downtime, ends_with_election};
 use super::episode::Episodes;
 use super::step::{Ending, NearMissReason, StepKind};
-use crate::diagnosis::{DiagnosedViolation, Diagnosis};
+use crate::diagnosis::DiagnosedViolation;
 use crate::run::{Interval, NEVER, Overlap, Run};
 use crate::sort::CompactSort as _;
 
@@ -116,21 +116,14 @@ pub enum LeaderCondition {
 }
 
 impl Headline {
-    pub(super) fn of(builder: &ChainBuilder, episodes: &Episodes) -> Headline {
-        let headline =
-            Headline::of_worst(builder.run, builder.diagnosis, builder.downtime, episodes);
+    /// Makes the headline on the worst episode of a custom run count those with the same outcome.
+    pub(super) fn with_repeats(self, run: &Run) -> Headline {
         // A failure that settings repeat in every period would only count how long the run is.
-        let is_custom_gap = matches!(headline, Headline::NoLeader(_))
-            && builder.run.chosen_faults().next().is_some();
-        if builder.run.has_several_faults() || is_custom_gap {
-            headline.with_repeats(builder.run)
-        } else {
-            headline
+        let is_gap = matches!(self, Headline::NoLeader(_)) && run.chosen_faults().next().is_some();
+        if !run.has_several_faults() && !is_gap {
+            return self;
         }
-    }
 
-    /// Makes the headline on the worst episode count those with the same outcome.
-    fn with_repeats(self, run: &Run) -> Headline {
         let duplicates = run.jobs.iter().filter(|job| job.deliveries > 1).count();
         let late = run.unlocked_writes().count();
         let missed = run.trace.outcome.missed;
@@ -143,10 +136,7 @@ impl Headline {
             Headline::LateWrite(_) if run.workload().is_scheduled() && late > 1 => {
                 Headline::LateEmails(late)
             }
-            Headline::WorkOverlap(_) if run.work_overlaps.len() > 1 => {
-                let overlaps = run.work_overlaps.iter().map(|overlap| overlap.span);
-                Headline::WorkOverlaps(IntervalSummary::of(&Vec::from_iter(overlaps)))
-            }
+            Headline::WorkOverlap(_) if run.work_overlaps.len() > 1 => Headline::of_overlaps(run),
             Headline::JobMissed(_) | Headline::JobsMissed(..) | Headline::JobsBlocked(_)
                 if missed as usize > run.longest_missed_streak().len() =>
             {
@@ -178,12 +168,13 @@ impl Headline {
         }
     }
 
-    fn of_worst(
-        run: &Run,
-        diagnosis: &Diagnosis,
-        downtime: Option<&Downtime>,
-        episodes: &Episodes,
-    ) -> Headline {
+    pub(super) fn of_overlaps(run: &Run) -> Headline {
+        let overlaps = run.work_overlaps.iter().map(|overlap| overlap.span);
+        Headline::WorkOverlaps(IntervalSummary::of(&Vec::from_iter(overlaps)))
+    }
+
+    pub(super) fn of_worst(builder: &ChainBuilder, episodes: &Episodes) -> Headline {
+        let ChainBuilder { run, diagnosis, downtime, .. } = *builder;
         let chain = &episodes.worst;
         let ending = chain.steps.iter().rev().find_map(|step| match step.kind {
             StepKind::Ending(_, ending) => Some(ending),

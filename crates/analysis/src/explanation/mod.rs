@@ -24,6 +24,7 @@ pub use harmless::{HarmlessFault, HarmlessReason};
 pub use headline::{Headline, IntervalSummary, LeaderCondition};
 use locksim_model::engine::StepBudget;
 use locksim_model::{OutcomeClass, Property, WorkloadKind};
+use locksim_params::Scenario;
 pub use notes::{DowntimeNote, Note, RetryOutcome, StepdownEffect};
 pub use step::{
     Ending, ExpiryCause, ExpiryTimer, ExpiryTiming, FaultRole, Leeway, LockEnd, LockHazard, Missed,
@@ -58,19 +59,65 @@ pub struct Explanation {
 
 /// Diagnoses and explains a run. This reruns the simulation without each candidate cause.
 pub fn explain(run: &Run) -> Explanation {
-    build_explanation(run, &StepBudget::unlimited())
+    build_explanation(run, &StepBudget::unlimited(), Account::of)
 }
 
 /// Explains a run like [`explain`], but returns `None` if the reruns exhaust `budget`.
 pub fn explain_within(run: &Run, budget: &StepBudget) -> Option<Explanation> {
-    let explanation = build_explanation(run, budget);
+    build_within(run, budget, Account::of)
+}
+
+/// Explains a run like [`explain_within`], but returns `None` if its scenario is custom. A program
+/// that calls only this function does not contain the code for the user's own faults.
+pub fn explain_built_in_within(run: &Run, budget: &StepBudget) -> Option<Explanation> {
+    if run.params().scenario == Scenario::Custom {
+        return None;
+    }
+    build_within(run, budget, Account::of_built_in)
+}
+
+/// What an explanation says about the faults of its run.
+struct Account {
+    episodes: Episodes,
+    headline: Headline,
+    harmless: Vec<HarmlessFault>,
+}
+
+impl Account {
+    fn of(builder: &ChainBuilder) -> Account {
+        if builder.run.params().scenario != Scenario::Custom {
+            return Account::of_built_in(builder);
+        }
+        let episodes = Episodes::of_custom(builder);
+        let headline = Headline::of_worst(builder, &episodes).with_repeats(builder.run);
+        Account { headline, harmless: builder.harmless_custom_faults(&episodes), episodes }
+    }
+
+    /// The faults of a built-in scenario are its premise, so they make a single episode.
+    fn of_built_in(builder: &ChainBuilder) -> Account {
+        let episodes = Episodes::of_built_in(builder);
+        let headline = Headline::of_worst(builder, &episodes);
+        Account { headline, harmless: builder.harmless_built_in_faults(&episodes), episodes }
+    }
+}
+
+fn build_within(
+    run: &Run,
+    budget: &StepBudget,
+    account: fn(&ChainBuilder) -> Account,
+) -> Option<Explanation> {
+    let explanation = build_explanation(run, budget, account);
     if budget.is_exhausted() {
         return None;
     }
     Some(explanation)
 }
 
-fn build_explanation(run: &Run, budget: &StepBudget) -> Explanation {
+fn build_explanation(
+    run: &Run,
+    budget: &StepBudget,
+    account: fn(&ChainBuilder) -> Account,
+) -> Explanation {
     let diagnosis = diagnose_within(&run.resolved, &run.trace, budget);
     // A leader should work continuously, so its downtime always matters. Other clients expect to
     // wait, and what a job misses is a violation of its own.
@@ -82,9 +129,8 @@ fn build_explanation(run: &Run, budget: &StepBudget) -> Explanation {
     let downtime = if reports_downtime { Downtime::of(run) } else { None };
 
     let builder = ChainBuilder::new(run, &diagnosis, downtime.as_ref(), budget);
-    let mut episodes = Episodes::of(&builder);
-    let headline = Headline::of(&builder, &episodes);
-    let mut notes = notes::collect(&builder, &episodes, &headline);
+    let Account { mut episodes, headline, harmless } = account(&builder);
+    let mut notes = notes::collect(&builder, &episodes, &headline, harmless);
     // These read all notes, so that dropping one changes neither.
     let tone = Tone::of(run, &episodes, &notes);
     let has_fencing_gap = notes.contains(&Note::FencingGap);

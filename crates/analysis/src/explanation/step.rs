@@ -291,6 +291,8 @@ pub enum ExpiryCause {
 pub enum ReleaseRetries {
     /// The holder sends none.
     None,
+    /// None is needed, because the driver queues the release until it has reconnected.
+    Queued,
     /// They fail too.
     Failed,
     /// The first reaches the service only after the lock has ended.

@@ -65,7 +65,7 @@ impl ClientConnection {
     }
 
     /// Returns whether a driver reconnects in the background, so that the lock library sees no refusal.
-    pub(crate) fn queues_requests(&self) -> bool {
+    pub fn queues_requests(&self) -> bool {
         matches!(self.reconnect, ReconnectBackoff::Exponential(_))
     }
 

@@ -1,12 +1,13 @@
 //! Simulates a scene's runs incrementally, so that the page stays responsive.
 
-use locksim_analysis::Run;
+use locksim_analysis::{Run, explain_built_in_within, explain_within};
 use locksim_model::engine::StepBudget;
 use locksim_model::trace::Recording;
-use locksim_params::Resolved;
+use locksim_params::{Resolved, Scenario};
 
 use super::scene::{Placement, Scene, SceneSpec, Verdicts, quick_verdict};
 use super::timeline::ComparedRun;
+use crate::text::Verdict;
 
 /// The maximum number of steps that [`Scene::try_quick`] simulates across all of a scene's runs.
 pub(super) const QUICK_SCENE_MAX_STEPS: u64 = 30_000;
@@ -15,18 +16,35 @@ impl Scene {
     /// Returns the scene for `spec`, or `None` if computing it would cause a noticeable delay. In
     /// that case, use a [`PendingScene`].
     pub fn try_quick(spec: SceneSpec, placement: Placement) -> Option<Scene> {
+        Scene::try_with(spec, placement, |run| quick_verdict(run, explain_within))
+    }
+
+    /// Returns the scene like [`Scene::try_quick`], but without the code that explains a custom run,
+    /// which loads later. The verdict on such a run is [pending](Verdict::pending), and a comparison
+    /// with one has no preview.
+    pub fn try_preview(spec: SceneSpec, placement: Placement) -> Option<Scene> {
+        if spec.compared.is_none() && spec.primary.params().scenario == Scenario::Custom {
+            return Scene::try_with(spec, placement, |_| Some(Verdict::pending()));
+        }
+        Scene::try_with(spec, placement, |run| quick_verdict(run, explain_built_in_within))
+    }
+
+    fn try_with(
+        spec: SceneSpec,
+        placement: Placement,
+        verdict_of: fn(&Run) -> Option<Verdict>,
+    ) -> Option<Scene> {
         let mut pending = PendingScene::new(spec);
         if pending.advance(QUICK_SCENE_MAX_STEPS) {
-            None
-        } else {
-            pending.finish(placement, |run, other| {
-                let compared = match other {
-                    Some(other) => Some(quick_verdict(other)?),
-                    None => None,
-                };
-                Some(Verdicts { primary: quick_verdict(run)?, compared })
-            })
+            return None;
         }
+        pending.finish(placement, |run, other| {
+            let compared = match other {
+                Some(other) => Some(verdict_of(other)?),
+                None => None,
+            };
+            Some(Verdicts { primary: verdict_of(run)?, compared })
+        })
     }
 }
 

@@ -2,9 +2,9 @@
 
 use std::sync::OnceLock;
 
-use locksim_analysis::explanation::Tone;
+use locksim_analysis::explanation::{Explanation, Tone};
 use locksim_analysis::run::Interval;
-use locksim_analysis::{Run, explain, explain_within};
+use locksim_analysis::{Run, explain};
 use locksim_model::engine::StepBudget;
 use locksim_model::{Duration, Time};
 use locksim_params::{Heading, Names, Params, Query, Quiz, Resolved, ResolvedQuery};
@@ -123,12 +123,16 @@ fn full_verdict(run: &Run) -> Verdict {
     if run.is_client_view { client_view_verdict(run) } else { verdict(run, &explain(run)) }
 }
 
-/// Returns the verdict on a run, or `None` if computing it would cause a noticeable delay.
-pub(super) fn quick_verdict(run: &Run) -> Option<Verdict> {
+/// Returns the verdict on a run, or `None` if `explain` gives up, as it does when it would cause a
+/// noticeable delay.
+pub(super) fn quick_verdict(
+    run: &Run,
+    explain: fn(&Run, &StepBudget) -> Option<Explanation>,
+) -> Option<Verdict> {
     if run.is_client_view {
         return Some(client_view_verdict(run));
     }
-    let explanation = explain_within(run, &StepBudget::of(QUICK_VERDICT_MAX_STEPS))?;
+    let explanation = explain(run, &StepBudget::of(QUICK_VERDICT_MAX_STEPS))?;
     Some(verdict(run, &explanation))
 }
 

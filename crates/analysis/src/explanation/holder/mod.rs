@@ -5,6 +5,7 @@ mod survival;
 
 use locksim_model::causes::{FailedMessages, FaultId, ObservedFault};
 use locksim_model::event::{LockEndReason, MessageTopic};
+use locksim_model::fact::MessageFate;
 use locksim_model::service::FailoverMode;
 use locksim_model::{
     ClientId, Duration, EventKind, FaultKind, RenewalPolicy, RunEndReason, Target, Time,
@@ -125,7 +126,11 @@ impl<'a> Holder<'a> {
     fn release_retries(&self) -> ReleaseRetries {
         let mut retries = self.run.trace.causes.release_retries.iter();
         let own = (self.client, self.attempt.number);
+        let mut failures = self.run.failed_messages(self.attempt, MessageTopic::Release);
+        let is_queued = self.run.setup().client_connection().queues_requests()
+            && failures.any(|streak| streak.fate == MessageFate::Refused);
         match retries.find(|retry| (retry.client, retry.attempt) == own) {
+            None if is_queued => ReleaseRetries::Queued,
             None => ReleaseRetries::None,
             Some(retry) if self.obstacle(MessageTopic::Release, retry.at).is_some() => {
                 ReleaseRetries::Failed

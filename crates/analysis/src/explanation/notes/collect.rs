@@ -19,8 +19,9 @@ use crate::explanation::chain::ChainBuilder;
 use crate::explanation::downtime::is_significant;
 use crate::explanation::ending::{unguarded_write, unread_writes};
 use crate::explanation::episode::Episodes;
+use crate::explanation::harmless::HarmlessFault;
 use crate::explanation::headline::Headline;
-use crate::explanation::step::{Ending, Protection, StepKind};
+use crate::explanation::step::{Ending, Protection, StepKind, WorkStopReason};
 use crate::run::{AcceptedWrite, ClientAttempt, NEVER, Run};
 
 /// Returns all notes on a run, in the order in which they are shown. Some of them repeat the chain or each other.
@@ -28,6 +29,7 @@ pub(in crate::explanation) fn collect(
     builder: &ChainBuilder,
     episodes: &Episodes,
     headline: &Headline,
+    harmless: Vec<HarmlessFault>,
 ) -> Vec<Note> {
     let run = builder.run;
     let mut notes = Notes { run, builder, episodes, list: Vec::new() };
@@ -45,7 +47,6 @@ pub(in crate::explanation) fn collect(
     notes.add_lock_behavior();
 
     notes.add_downtime();
-    let harmless = builder.harmless_faults(episodes);
     if !harmless.is_empty() {
         notes.list.push(Note::HarmlessFaults(harmless));
     }
@@ -227,17 +228,15 @@ impl Notes<'_> {
     fn add_violation(&mut self, violation: &DiagnosedViolation) {
         let run = self.run;
         let property = violation.property;
-        let last_step = self.builder.work_overlap().and_then(|(_, step)| step);
-        let until = match last_step.map(|step| step.kind) {
-            Some(StepKind::Ending(client, Ending::KeepsWorking { until: Some(reason), .. }))
-                if property == Property::WorkOverlap =>
-            {
-                Some((client, reason))
-            }
-            _ => None,
-        };
-
         let mut headline = Headline::of_violation(run, violation, self.episodes);
+        let mut until = None;
+        if property == Property::WorkOverlap {
+            if run.has_several_faults() && run.work_overlaps.len() > 1 {
+                headline = Headline::of_overlaps(run);
+            } else {
+                until = self.end_of_overlap();
+            }
+        }
         // The note names the causes of this violation, which do not explain another client's late write.
         if let Headline::GivesUp { late_writer, .. } = &mut headline {
             *late_writer = None;
@@ -251,6 +250,20 @@ impl Notes<'_> {
         if [Property::Stuck, Property::MissedJob].contains(&property) {
             self.list.extend(self.deadlock());
         }
+    }
+
+    /// Returns the former holder that ends the longest overlap by stopping, and what stops it.
+    fn end_of_overlap(&self) -> Option<(ClientId, WorkStopReason)> {
+        let ([first, _], step) = self.builder.work_overlap()?;
+        let StepKind::Ending(client, Ending::KeepsWorking { until, .. }) = step?.kind else {
+            return None;
+        };
+        // A further fault can stop either client sooner.
+        let is_cut_short = self.run.longest_work_overlap()?.span.to < first.hold_ended_at;
+        if is_cut_short && self.run.has_several_faults() {
+            return None;
+        }
+        Some((client, until?))
     }
 
     /// Returns the note that every client has stepped down for good or exited, if that is so.

@@ -23,11 +23,10 @@ pub fn schedule(run: &Run, mut keyframes: Vec<Keyframe>, steps: &[VerdictStep]) 
     if keyframes.len() > long_story {
         merge_tenures(&mut keyframes);
     }
-    // With a single fault, what is left after dropping keyframes still shows it.
+    // With a single fault, what is left after dropping keyframes still shows its steps.
     let is_pinned = |keyframe: &Keyframe| {
-        let mut events = (steps.iter().map(|step| step.event))
-            .chain(run.trace.causes.effects().map(|fault| fault.event));
-        later_faults > 0 && events.any(|event| keyframe.event == Some(event))
+        run.chosen_faults().any(|fault| keyframe.event == Some(fault.event))
+            || (later_faults > 0 && steps.iter().any(|step| keyframe.event == Some(step.event)))
     };
     while let Some(index) = least_important(&keyframes, long_story, &is_pinned) {
         keyframes.remove(index);

@@ -188,6 +188,7 @@ pub(super) fn still_disconnected(cause: DisconnectionCause) -> &'static str {
 pub(super) fn lost_release(holder: ClientId, retries: ReleaseRetries) -> String {
     match retries {
         ReleaseRetries::None => format!("{holder} does not retry its failed release"),
+        ReleaseRetries::Queued => format!("{holder}’s release waits for a new connection"),
         ReleaseRetries::Failed => format!("{holder}’s release fails despite retries"),
         ReleaseRetries::TooLate => format!("{holder} retries its failed release too late"),
     }

@@ -78,9 +78,9 @@ impl VerdictWriter<'_> {
             }
             _ if process.is_brief && process.kills_writer => return restarts,
             (ProcessStart::RequestsLock, WorkloadKind::Update) if process.is_brief => {
-                return format!("it is down for {downtime}, and then starts its update again");
+                return format!("it restarts {downtime} later, and starts its update again");
             }
-            _ if process.is_brief => return format!("it is down for {downtime}"),
+            _ if process.is_brief => return format!("{client} restarts {downtime} later"),
             (_, WorkloadKind::Cron) => "does not resume the job",
             (ProcessStart::Idles, _) => "has nothing left to do",
             (_, WorkloadKind::Update) => "has no copy of the file, so it starts the update again",

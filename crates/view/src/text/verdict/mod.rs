@@ -50,6 +50,21 @@ pub struct VerdictStep {
 const FENCING_GAP_NOTE: &str = "No update would be lost if reads carried the token too.";
 
 impl Verdict {
+    /// The placeholder for the title of a verdict that is still being computed.
+    pub const PENDING_TITLE: &str = "Simulating this run …";
+
+    /// Returns the placeholder for a verdict that is still being computed.
+    pub fn pending() -> Verdict {
+        Verdict {
+            title: Verdict::PENDING_TITLE.into(),
+            steps: Vec::new(),
+            notes: Vec::new(),
+            causes: Vec::new(),
+            tone: None,
+            has_fencing_gap: false,
+        }
+    }
+
     /// Removes the steps and the notes. The remedy for the gap in fencing stays, because without
     /// it, the headline would say that fencing does not work.
     pub(crate) fn remove_explanation(&mut self) {

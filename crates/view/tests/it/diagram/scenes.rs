@@ -2,7 +2,7 @@
 
 use std::panic::catch_unwind;
 
-use locksim_params::Query;
+use locksim_params::{Query, Scenario};
 use locksim_test_support::{
     any_setups, long_setups, mixed_setups, query_string, restart_setups, sample, sweep,
 };
@@ -11,6 +11,7 @@ use locksim_view::diagram::{
     DrawOptions, HandleKind, Layout, PendingScene, Placement, Scene, SceneSpec, animation_frames,
     draw,
 };
+use locksim_view::text::Verdict;
 
 use crate::support::lesson_queries;
 
@@ -43,6 +44,17 @@ fn scene_is_same_whether_built_incrementally_or_directly() {
         if let Some(quick) = Scene::try_quick(spec, Placement::Page) {
             assert_same(&quick, &direct, &input);
         }
+    }
+}
+
+#[test]
+fn preview_has_the_verdict_unless_the_run_is_custom() {
+    for params in sample(mixed_setups()).take(sweep::input_count(200)) {
+        let spec = SceneSpec::of(&params.resolve().into());
+        let Some(quick) = Scene::try_quick(spec, Placement::Page) else { continue };
+        let preview = Scene::try_preview(spec, Placement::Page).expect("the run is quick");
+        let is_custom = params.scenario == Scenario::Custom;
+        assert_eq!(preview.verdict, if is_custom { Verdict::pending() } else { quick.verdict });
     }
 }
 

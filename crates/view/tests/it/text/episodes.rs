@@ -369,7 +369,11 @@ fn each_number_in_a_headline_agrees_with_the_events() {
 
 #[test]
 fn playback_has_a_caption_for_the_start_of_each_episode() {
-    for run in played_runs(1_500) {
+    let merged = Run::of(&resolve_query(
+        "service=chubby&workload=leader&scenario=custom&retry-work=on&work=3\
+         &faults=partition:A-service:1.7:15,partition:A-service:3.3:10",
+    ));
+    for run in played_runs(1_500).chain([merged]) {
         let explanation = explain(&run);
         let verdict = verdict(&run, &explanation);
         let story = Story::new(&run, &verdict.steps);
