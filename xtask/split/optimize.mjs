@@ -12,6 +12,8 @@ const FEATURES = BulkMemory | BulkMemoryOpt | MutableGlobals | NontrappingFPToIn
 
 binaryen.setOptimizeLevel(2);
 binaryen.setShrinkLevel(2);
+// The first kilobyte is the far end of the stack, so small offsets can be folded into loads and stores.
+binaryen.setLowMemoryUnused(true);
 for (const files = process.argv.slice(2); files.length;) {
   const [input, output] = files.splice(0, 2);
   const module = binaryen.readBinary(readFileSync(input), FEATURES);

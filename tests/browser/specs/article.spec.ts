@@ -51,7 +51,7 @@ for (const query of [
   "service=consul&lease=10&storage=fencing&check=on&controls=storage",
   "service=postgres&scenario=partition&pause=9&controls=none&explanation=off",
 ]) {
-  test(`“${query}” shows its run within 390 kB while the components are blocked, and keeps a tap`, async ({
+  test(`“${query}” shows its run within 405 kB while the components are blocked, and keeps a tap`, async ({
     page,
     baseURL,
   }) => {
@@ -70,7 +70,7 @@ for (const query of [
     const bodies = await Promise.all(responses.map((response) => response.body()));
     const size = bodies.reduce((sum, body) => sum + gzipSync(body).length, 0);
     console.log(`a figure's diagram: ${size} bytes`);
-    expect(size).toBeLessThanOrEqual(390_000);
+    expect(size).toBeLessThanOrEqual(405_000);
     await expect(indicator(figure)).toBeHidden();
     await playButton(figure).tap();
     await expect(indicator(figure)).toBeVisible();

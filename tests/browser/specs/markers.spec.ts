@@ -55,7 +55,8 @@ for (const size of [{ width: 320, height: 568 }, ...COMMON_WINDOWS]) {
     for (const [index, sentence] of (await page.locator(".reason li").allTextContents()).entries()) {
       await markers(page).nth(index).hover();
       await expect(shownStep(page)).toHaveText(sentence);
-      await expectToFit(shownStep(page));
+      // A long step grows over the diagram.
+      await expect(shownStep(page)).toBeInViewport({ ratio: 1 });
     }
   });
 }

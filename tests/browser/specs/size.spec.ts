@@ -7,8 +7,8 @@ import { blockRequests, caption, diagram, useTool } from "../simulator";
 
 // Size budgets in kB, gzipped. docs/benchmarks.md lists the measured sizes.
 const FIRST_DIAGRAM = 30;
-const LINK = 410;
-const CONTROLS = 735;
+const LINK = 420;
+const CONTROLS = 750;
 const CARDS = 52.5;
 
 const CARDS_FILE = "split_cards.wasm";

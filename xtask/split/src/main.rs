@@ -5,8 +5,10 @@
 //! in `dist/`. `cargo xtask build` runs it in the project root, with `wasm-bindgen` on the `PATH`
 //! and the path of esbuild as its argument.
 
+mod exports;
 mod imports;
 mod optimize;
+mod panics;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::env;
@@ -17,8 +19,10 @@ use walrus::Module;
 use wasm_split_cli_support::{Options, transform};
 use xshell::{Shell, cmd};
 
+use crate::exports::remove_unused_exports;
 use crate::imports::shorten_imports;
 use crate::optimize::optimize;
+use crate::panics::trap_on_panic;
 
 /// The compiler’s output, relative to the target directory.
 const BINARY: &str = "wasm32-unknown-unknown/wasm/lock-simulator.wasm";
@@ -70,6 +74,8 @@ fn split(sh: &Shell, esbuild: &Path) -> Result<()> {
     let script = folder.join("lock-simulator.js");
     let mut module = Module::from_file(&core)?;
     let glue = shorten_imports(&mut module, sh.read_file(&script)?);
+    remove_unused_exports(&mut module);
+    ensure!(trap_on_panic(&mut module) > 0, "the core has no function that reports a panic");
     module.emit_wasm_file(&core)?;
     optimize(sh, &[vec![core.clone()], split.split_modules].concat(), &target.join("optimized"))?;
     sh.copy_file(core, "dist")?;

@@ -314,8 +314,8 @@ impl<'a> ChainBuilder<'a> {
             )
         });
         if !matches!(lock, Some(Step { kind: StepKind::LockEnd(..), .. })) {
-            let abort =
-                ending::abort(run, holder.attempt).filter(|step| Some(step) != ending.as_ref());
+            let abort = ending::abort(run, holder.attempt)
+                .filter(|step| !ending.as_ref().is_some_and(|ending| ending.is_about_same(step)));
             let is_uneventful =
                 [&disruption, &lock, &rival, &ending].iter().all(|step| step.is_none());
             if abort.is_some() {

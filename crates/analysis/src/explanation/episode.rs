@@ -7,6 +7,8 @@
 mod complications;
 mod restart;
 
+use std::ptr;
+
 use locksim_model::activity::Activity;
 use locksim_model::causes::{ActivitySpan, FaultId, ObservedFault};
 use locksim_model::event::LockEndReason;
@@ -102,6 +104,7 @@ impl Episodes {
         episodes.others.compact_sort_by_key(Chain::first_event);
         episodes.return_borrowed_faults();
         episodes.end_at_handovers(run);
+        episodes.drop_late_handovers();
         episodes.add_remaining_faults(builder);
         episodes
     }
@@ -203,6 +206,19 @@ impl Episodes {
         }
     }
 
+    /// Keeps an episode within the worst one from running ahead to a handover after the lost write.
+    fn drop_late_handovers(&mut self) {
+        let is_loss =
+            |step: &&Step| matches!(step.kind, StepKind::Ending(_, Ending::Overwrite { .. }));
+        let Some(loss) = self.worst.steps.iter().find(is_loss) else { return };
+        for chain in self.others.iter_mut().filter(|chain| chain.first_event() < loss.event) {
+            chain.steps.retain(|step| {
+                step.event < loss.event
+                    || !matches!(step.kind, StepKind::Rival(_, Rival::Takeover(_)))
+            });
+        }
+    }
+
     /// Returns at most [`Episodes::MAX_STEPS`] steps, in the order of their events.
     pub fn numbered_steps(&self) -> Vec<NumberedStep<'_>> {
         let mut steps = detailed_steps(&self.worst);
@@ -228,7 +244,8 @@ impl Episodes {
 /// room joins the fault before it, or else the step after it.
 fn detailed_steps(chain: &Chain) -> Vec<NumberedStep<'_>> {
     let mut groups: Vec<Vec<&Step>> = chain.parts().into_iter().map(|part| vec![part]).collect();
-    let is_complication = |part: &&Step| !chain.steps.contains(part);
+    let is_complication =
+        |part: &&Step| chain.complications.iter().any(|other| ptr::eq(other, *part));
     while groups.len() > Chain::MAX_STEPS
         && let Some(index) = groups.iter().position(|group| group.iter().all(is_complication))
     {

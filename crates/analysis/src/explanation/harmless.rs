@@ -81,8 +81,10 @@ impl ChainBuilder<'_> {
         if self.diagnosis.class == OutcomeClass::Safe
             && episodes.worst.faults().next().is_none()
             && let Some(last) = self.faults.last()
+            && self.affected_holder(last).is_none()
+            && !blocks_nothing(self.run, last)
             && let reason @ (HarmlessReason::NoHolder | HarmlessReason::NotHolder(_)) =
-                self.reason(last)
+                reason_without_holder(self.run, last)
         {
             faults.push(HarmlessFault::Survived(*last, reason));
         }
@@ -140,9 +142,10 @@ impl ChainBuilder<'_> {
         }
     }
 
-    fn reason(&self, observed: &ObservedFault) -> HarmlessReason {
+    /// Returns the first holder that a fault hits while it works.
+    fn affected_holder(&self, observed: &ObservedFault) -> Option<Holder<'_>> {
         let run = self.run;
-        let Fault { kind, target, .. } = observed.fault;
+        let target = observed.fault.target;
         let is_hit = |index: &usize| {
             let tenure = &run.tenures[*index];
             let holders = run.attempts().filter(|attempt| attempt.tenure == Some(*index));
@@ -154,19 +157,22 @@ impl ChainBuilder<'_> {
             affects(observed, tenure.client, run)
                 && observed.overlaps(tenure.span.from, until.min(tenure.span.to))
         };
-        let holder = (0..run.tenures.len()).find(is_hit).map(|index| self.holder(index));
+        (0..run.tenures.len()).find(is_hit).map(|index| self.holder(index))
+    }
+
+    fn reason(&self, observed: &ObservedFault) -> HarmlessReason {
+        let run = self.run;
+        let holder = self.affected_holder(observed);
         if let Some(holder) = &holder
             && let Some(protection) = holder.immunity(observed)
             && (protection != Protection::Majority
-                || kind.is_clock_change()
+                || observed.fault.kind.is_clock_change()
                 || !is_lost(holder, observed))
         {
             return HarmlessReason::Protected(holder.client, protection);
         }
 
-        let is_network = kind == FaultKind::Partition || observed.is_outage();
-        let mut streaks = run.trace.causes.failed_messages.iter();
-        if is_network && streaks.all(|streak| streak.fault != observed.id) {
+        if blocks_nothing(run, observed) {
             return HarmlessReason::NoTraffic;
         }
         match holder {
@@ -174,6 +180,12 @@ impl ChainBuilder<'_> {
             None => reason_without_holder(run, observed),
         }
     }
+}
+
+/// Returns whether a fault is a partition or an outage during which no message fails.
+fn blocks_nothing(run: &Run, observed: &ObservedFault) -> bool {
+    let is_network = observed.fault.kind == FaultKind::Partition || observed.is_outage();
+    is_network && run.trace.causes.failed_messages.iter().all(|streak| streak.fault != observed.id)
 }
 
 /// Returns why a fault is harmless that hits `holder` while it works.

@@ -133,7 +133,7 @@ fn build_explanation(
     let mut notes = notes::collect(&builder, &episodes, &headline, harmless);
     // These read all notes, so that dropping one changes neither.
     let tone = Tone::of(run, &episodes, &notes);
-    let has_fencing_gap = notes.contains(&Note::FencingGap);
+    let has_fencing_gap = notes.iter().any(|note| matches!(note, Note::FencingGap));
 
     let mut stated = headline.topics(downtime.as_ref().and_then(|downtime| downtime.last_tenure));
 

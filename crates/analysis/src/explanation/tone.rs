@@ -26,7 +26,9 @@ impl Tone {
     pub(super) fn of(run: &Run, episodes: &Episodes, notes: &[Note]) -> Option<Tone> {
         let has_lucky_step = episodes.iter().any(|chain| chain.has(StepKind::is_luck))
             && !run.is_safe_at_any_timing();
-        let is_needed_stepdown = notes.contains(&Note::Stepdown(StepdownEffect::PreservedSafety));
+        let is_needed_stepdown = notes
+            .iter()
+            .any(|note| matches!(note, Note::Stepdown(StepdownEffect::PreservedSafety)));
         Some(match run.trace.outcome.class() {
             OutcomeClass::Incomplete => return None,
             class if class.is_violation() && !is_needed_stepdown => Tone::Failure,

@@ -133,7 +133,12 @@ fn is_start_of(fault: FaultKind, kind: EventKind) -> bool {
         | FaultKind::StateLossOutage => {
             matches!(kind, E::OutageBegan { .. })
         }
-        FaultKind::Revoke => matches!(kind, E::LockEnded { .. } | E::WaiterRemoved { .. }),
+        FaultKind::Revoke => matches!(
+            kind,
+            E::LockEnded { .. }
+                | E::WaiterRemoved { .. }
+                | E::KeyRemoved { reason: LockEndReason::Revoked, .. }
+        ),
     }
 }
 

@@ -33,14 +33,20 @@ impl ChainBuilder<'_> {
             if is_chosen && holder.halting_fault().is_some_and(|halt| !chain.names(halt)) {
                 chain.complications.extend(ending::late_exit(&holder).or_else(|| holder.halt()));
             }
-            // The time without a leader counts from when the last one steps down.
-            let stops = |kind: &StepKind| {
+            // The time without a leader counts from when the last one steps down. Beside a lost write,
+            // that time does not matter.
+            let has_ended = |kind: &StepKind| {
                 matches!(
                     kind,
-                    StepKind::Ending(_, Ending::Abort { .. } | Ending::KeepsWorking { .. })
+                    StepKind::Ending(
+                        _,
+                        Ending::Abort { .. }
+                            | Ending::KeepsWorking { .. }
+                            | Ending::Overwrite { .. }
+                    )
                 )
             };
-            if run.has_several_faults() && run.workload().is_leader() && !chain.has(stops) {
+            if run.has_several_faults() && run.workload().is_leader() && !chain.has(has_ended) {
                 chain.complications.extend(ending::abort(run, holder.attempt));
             }
             faults.add_lock_faults(&holder);

@@ -7,7 +7,7 @@ mod holder;
 mod notes;
 mod outcome;
 
-use std::fmt;
+use std::{fmt, ptr};
 
 use locksim_analysis::Run;
 use locksim_analysis::explanation::{Episodes, Explanation, StepContent, StepKind, Tone};
@@ -193,7 +193,7 @@ impl VerdictWriter<'_> {
         let text = sentences.collect::<Vec<String>>().join(" ");
 
         // The episodes of different jobs would otherwise read as one story.
-        let begins_episode = !episodes.others.is_empty() && parts.first() == chain.parts().first();
+        let begins_episode = !episodes.others.is_empty() && ptr::eq(parts[0], chain.parts()[0]);
         let job = chain.tenure.and_then(|index| self.run.attempt_for_tenure(index).period);
         // A fault such as a clock change can begin several jobs before it has an effect.
         let at = self.run.trace.events[parts[0].event].at;
