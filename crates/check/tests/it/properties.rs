@@ -20,7 +20,7 @@ use locksim_model::{
     ClientId, Duration, Event, EventKind, Fault, FaultKind, OutageMode, Outcome, Property,
     ServiceKind, Start, StorageCheckKind, Time, Trace, WorkloadKind,
 };
-use locksim_params::library::LibrarySpec;
+use locksim_params::library::{LibraryId, LibrarySpec};
 use locksim_params::{CONNECTION_KEYS, KEYS, Params, PoolMode, parse_duration, ranges, schema};
 use locksim_test_support::{
     B, logarithmic, millis, no_lock_is_lost, run, run_query, sample, seconds, seeded, start_search,
@@ -63,6 +63,10 @@ const REGRESSIONS: &[&str] = &[
     "service=zookeeper&workload=cron&lease=5&every=300&interval=8&work=13&outage=1",
     "library=redisson&workload=cron&storage=idempotent&every=300&work=13&pause=12&outage=20&protects=work",
     "service=consul&lease=2&interval=8&deadline=25&work=1&pause=12&outage=7",
+    "library=curator&renew=off&work=200",
+    "service=shedlock&workload=leader&lease=60&work=200&pause=0&skew=0&wait=25&protects=work",
+    "library=node-redlock&workload=cron&storage=idempotent&lease=4&renew=off&every=60&work=1&pause=1&acquire=3&protects=data",
+    "library=redsync&workload=cron&storage=idempotent&renew=on&every=1h&work=1&pause=0&acquire=45&protects=data",
 ];
 
 /// The advice for 20 random queries per library and per service, or for a sample of those queries,
@@ -134,8 +138,8 @@ fn with_stated_skew(lock: Params, query: &CheckQuery) -> Params {
 
 /// Returns the requirements that `query` violates, determined by simulating it directly instead of
 /// asking the adviser. Each fault is injected at several points while the first client holds the
-/// lock.
-fn violated_requirements(query: &CheckQuery) -> Vec<&'static str> {
+/// lock. A query has a single storage check, so `own_storage` is the one that advice has replaced.
+fn violated_requirements(query: &CheckQuery, own_storage: StorageCheckKind) -> Vec<&'static str> {
     let required = |key| query.required_value(key).filter(|it| !it.is_zero());
     let protected = with_stated_skew(*query.run().to_custom().params(), query);
     // A storage check would mask the loss of the lock.
@@ -146,7 +150,7 @@ fn violated_requirements(query: &CheckQuery) -> Vec<&'static str> {
     // An instance that waits for the lock runs the job after the holder, which is harmless if that
     // only wastes work or storage ignores it. A stated skew still requires a single run.
     let is_repetition_harmless = query.requirements.protects == Some(Resource::Work)
-        || protected.storage == StorageCheckKind::IdempotencyKey;
+        || [protected.storage, own_storage].contains(&StorageCheckKind::IdempotencyKey);
     let may_repeat = lock.resolve().setup().jobs_wait()
         && is_repetition_harmless
         && query.required_value(RequirementKey::Skew).is_none();
@@ -208,7 +212,8 @@ fn proposal_meets_all_requirements_and_library_rules() {
     };
     let violations: Vec<_> = proposals()
         .map(|(assessment, fixed)| {
-            (fixed.print(), violated_requirements(&with_storage_advice(assessment, fixed)))
+            let advised = with_storage_advice(assessment, fixed);
+            (fixed.print(), violated_requirements(&advised, fixed.lock.storage))
         })
         .filter(|(_, violated)| !violated.is_empty())
         .collect();
@@ -222,7 +227,10 @@ fn fix_for_requirements_of_up_to_48_hours_meets_them_or_leaves_them_unchecked() 
     let long = logarithmic(seconds(30)..=*ranges::FAULT.end());
     let keys = [RequirementKey::Work, RequirementKey::Pause, RequirementKey::Outage];
     let inputs = checks().zip(keys.into_iter().cycle()).zip(sample(long));
-    for ((query, key), duration) in inputs.take(sweep::input_count(19 * 6)) {
+    let slow_release =
+        CheckQuery::parse("service=kubernetes&lease=5&interval=1&deadline=9&shutdown=release").0;
+    let regression = ((slow_release, RequirementKey::Pause), millis(1_422_063));
+    for ((query, key), duration) in inputs.take(sweep::input_count(19 * 6)).chain([regression]) {
         let requirements =
             query.requirements.with(key, Some(duration)).with(RequirementKey::FailoverTime, None);
         let query = CheckQuery { requirements, ..query };
@@ -231,6 +239,10 @@ fn fix_for_requirements_of_up_to_48_hours_meets_them_or_leaves_them_unchecked() 
             fix.query.requirements = fix.query.requirements.with(key, None);
         }
         fixed += usize::from(fix.query.required_value(key).is_some());
+        // This warning says that the fix relies on a request timeout, or on leaving out the release.
+        if fix.finding(FindingId::SlowRelease).is_some() {
+            fix.query.lock.shutdown = Params::default().shutdown;
+        }
         if !meets_requirements(*fix.query.run().params(), &fix.query) {
             failures.push(query.print());
         }
@@ -509,9 +521,15 @@ fn settings_grid(query: &CheckQuery) -> Vec<Params> {
     grid.into_iter().filter(is_representable).collect()
 }
 
+/// Returns whether `lock` meets the requirements of `query`, and a leader steps down in time.
+fn meets_requirements(lock: Params, query: &CheckQuery) -> bool {
+    meets_stated_requirements(lock, query)
+        && (!lock.workload.is_leader() || steps_down_in_time(lock.resolve().setup()))
+}
+
 /// Returns whether `lock` meets the requirements of `query`, according to the model's own limits and
 /// to the health check of its node.
-fn meets_requirements(lock: Params, query: &CheckQuery) -> bool {
+fn meets_stated_requirements(lock: Params, query: &CheckQuery) -> bool {
     let (run, required) = (lock.resolve(), |key| query.required_value(key));
     let setup = run.setup();
     // A pause may stop the whole host, whose node then fails its health check, whatever the lease.
@@ -550,7 +568,6 @@ fn meets_requirements(lock: Params, query: &CheckQuery) -> bool {
         && late.is_none_or(|it| {
             skew_tolerance(setup).duration.covers(it) && min_hold_ends_before_next_run(setup)
         })
-        && (!lock.workload.is_leader() || steps_down_in_time(setup))
 }
 
 #[test]
@@ -593,7 +610,9 @@ fn check_fails_when_work_outlasts_lease_without_renewal() {
     let cases: Vec<&Assessment> = ASSESSMENTS.iter().filter(outlasts).collect();
     assert!(cases.len() >= sweep::min_hits(15).max(1));
     assert_all(cases.into_iter().map(|it| (it, ())), |assessment, ()| {
-        assessment.current.finding(FindingId::LeaseShorterThanWork).is_some()
+        // Curator's session sends heartbeats, whatever the application does.
+        let is_kept_alive = assessment.current.query.lock.library == Some(LibraryId::Curator);
+        assessment.current.finding(FindingId::LeaseShorterThanWork).is_some() != is_kept_alive
     });
 }
 
@@ -606,12 +625,12 @@ fn every_conflict_has_an_error_and_its_best_failover_time_is_achievable() {
             let requirements = query
                 .requirements
                 .with(RequirementKey::FailoverTime, conflict.best.limit.duration.finite());
+            // No durations make a leader step down that never learns of a loss.
+            let is_unaware = conflict.lock.setup().has_unaware_leaders();
+            let meets = if is_unaware { meets_stated_requirements } else { meets_requirements };
             assessment.current.has_errors()
                 && (conflict.requirement != Requirement::FailoverTime
-                    || meets_requirements(
-                        *conflict.lock.params(),
-                        &CheckQuery { requirements, ..query },
-                    ))
+                    || meets(*conflict.lock.params(), &CheckQuery { requirements, ..query }))
         },
     );
 }
