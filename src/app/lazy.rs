@@ -1,5 +1,5 @@
-//! Code splitting. The main binary contains only the code for showing a run's timeline and verdict.
-//! The rest is split into chunks, which are fetched on first use.
+//! Code splitting. The main binary contains only the code for showing a run's timeline, and the verdict
+//! on a built-in scenario. The rest is split into chunks, which are fetched on first use.
 //!
 //! Only a build with the `split` feature separates the chunks (see `xtask/split`).
 

@@ -23,7 +23,7 @@ use crate::app::state::previewed;
 
 /// Renders the summary, diagram and verdict, and returns whether it succeeded. There is no preview
 /// for long runs, quizzes, exercises, presentations, or URLs with a playback position. Nor has the
-/// page one if a notice would move it. The verdict on a custom run comes with the components.
+/// page one if a notice would move it. [`Scene::try_preview`] says what a custom run lacks.
 pub fn preview() -> bool {
     let Some(root) = find("#simulator") else { return false };
     let placement =
@@ -50,7 +50,7 @@ fn render_preview(query: &ResolvedQuery, placement: Placement) -> Option<()> {
 
     render_diagram(&container, &scene, is_figure)?;
     render_text(query, &scene, is_figure)?;
-    if scene.verdict.title != Verdict::PENDING_TITLE {
+    if !scene.verdict.is_pending() {
         previewed::store(spec, placement, scene);
     }
     Some(())

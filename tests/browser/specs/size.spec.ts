@@ -63,6 +63,15 @@ test(`a shared link's diagram and verdict need at most ${LINK} kB`, async ({ pag
   expect(await size("a link", /(?<!split_.*)$/)).toBeLessThanOrEqual(LINK);
 });
 
+test("a link to a custom run shows its diagram first, and its verdict with the controls", async ({ page }) => {
+  const unblock = await blockRequests(page, "**/split_*.wasm");
+  await page.goto("./?scenario=custom&work=3&faults=crash:A:1:2,pause:B:6:1");
+  await expect(caption(page)).toHaveText("Simulating this run …");
+  await expect(page.locator(".diagram canvas")).toBeVisible();
+  unblock();
+  await expect(caption(page)).toHaveText("Nothing is lost.");
+});
+
 test(`the cards load without a press, and need at most ${CARDS} kB`, async ({ page, baseURL }) => {
   const { size } = trackRequests(page, baseURL!);
   await page.goto("./");

@@ -314,8 +314,14 @@ impl<'a> ChainBuilder<'a> {
             )
         });
         if !matches!(lock, Some(Step { kind: StepKind::LockEnd(..), .. })) {
-            let abort = ending::abort(run, holder.attempt)
-                .filter(|step| !ending.as_ref().is_some_and(|ending| ending.is_about_same(step)));
+            let stated_abort = match ending {
+                Some(Step { event, kind: StepKind::Ending(_, Ending::Abort { .. }) }) => {
+                    Some(event)
+                }
+                _ => None,
+            };
+            let abort =
+                ending::abort(run, holder.attempt).filter(|step| stated_abort != Some(step.event));
             let is_uneventful =
                 [&disruption, &lock, &rival, &ending].iter().all(|step| step.is_none());
             if abort.is_some() {

@@ -66,10 +66,10 @@ impl Episodes {
             }
             if builder.stalls_leader(fault) {
                 worst.add_complication(fault, Some(FaultRole::StallsLeader));
+                continue;
+            }
             // A note on the assumption states which servers a scenario hides.
-            } else if builder.is_needed(Cause::Fault(fault.fault), &worst)
-                && !hides_server(&fault.fault)
-            {
+            if builder.is_needed(Cause::Fault(fault.fault), &worst) && !hides_server(&fault.fault) {
                 worst.add_complication(fault, None);
             }
         }

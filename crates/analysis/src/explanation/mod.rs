@@ -93,7 +93,7 @@ impl Account {
         Account { headline, harmless: builder.harmless_custom_faults(&episodes), episodes }
     }
 
-    /// The faults of a built-in scenario are its premise, so they make a single episode.
+    /// Returns the account of a built-in scenario, whose faults are its premise and make a single episode.
     fn of_built_in(builder: &ChainBuilder) -> Account {
         let episodes = Episodes::of_built_in(builder);
         let headline = Headline::of_worst(builder, &episodes);

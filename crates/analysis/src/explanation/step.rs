@@ -83,6 +83,8 @@ pub enum FaultRole {
     BlocksRelease(ClientId),
     /// It ends a process that is still trying to release its lock.
     EndsRelease,
+    /// It ends a process for good that was shutting down in order to restart.
+    CancelsRestart,
     /// It replaces a holder by a process that inherits the lock.
     HandsLockOn,
     /// It replaces a process that has been timing the lease of another.

@@ -3,13 +3,13 @@
 use locksim_model::activity::{Activity, Blocker};
 use locksim_model::event::{LockEndReason, LockValue, Token, Version};
 use locksim_model::{
-    Anchor, ClientId, Duration, Event, EventKind, Extent, Fault, FaultList, Generation, Interval,
-    OutcomeClass, ProcessId, RunEndReason, ServiceKind, Start, Time, Trace, WorkloadKind,
+    Anchor, ClientId, Duration, Event, EventKind, Extent, Fault, FaultKind, FaultList, Generation,
+    Interval, OutcomeClass, ProcessId, RunEndReason, ServiceKind, Start, Time, Trace, WorkloadKind,
 };
 use locksim_params::{Keyword as _, Params, Scenario, presets};
 use locksim_test_support::{
-    A, B, SimulatedRun, at_millis, has_event, lock_end_time, millis, query_string, restart_setups,
-    run, run_query, sample, seconds, sweep, write_results,
+    A, B, SimulatedRun, at_millis, has_event, lock_end_time, millis, query_string, resolve_query,
+    restart_setups, run, run_query, sample, seconds, sweep, write_results,
 };
 use proptest::prelude::*;
 
@@ -138,7 +138,11 @@ fn restarted_process_uses_nothing_of_its_predecessor() {
 
 #[test]
 fn fault_lasts_until_its_restart_and_so_does_the_run() {
-    for params in sample(restart_setups()).take(sweep::input_count(5_000)) {
+    let overtaken = *resolve_query(
+        "scenario=custom&work=3&faults=partition:A-service:0.5:4,stop:A:1:2,crash:A:1.5",
+    )
+    .params();
+    for params in sample(restart_setups()).take(sweep::input_count(5_000)).chain([overtaken]) {
         let trace = run(params);
         for observed in
             trace.causes.faults.iter().filter(|observed| observed.fault.restarts_client())
@@ -146,8 +150,19 @@ fn fault_lasts_until_its_restart_and_so_does_the_run() {
             let end =
                 observed.end_event.map(|index| (trace.events[index].kind, trace.events[index].at));
             let is_cut_short = end.is_none() && trace.outcome.ending == RunEndReason::Truncated;
+            // A crash for good during a shutdown cancels its restart.
+            let is_canceled = end.is_none()
+                && observed.fault.kind == FaultKind::Shutdown
+                && trace.causes.faults.iter().any(|crash| {
+                    (crash.fault.kind, crash.fault.target)
+                        == (FaultKind::Crash, observed.fault.target)
+                        && !crash.fault.restarts_client()
+                        && observed.event < crash.event
+                });
             assert!(
-                is_cut_short || end == Some((EventKind::Restarted, observed.span.to)),
+                is_cut_short
+                    || is_canceled
+                    || end == Some((EventKind::Restarted, observed.span.to)),
                 "{}",
                 query_string(&params)
             );

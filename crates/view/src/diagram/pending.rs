@@ -20,10 +20,15 @@ impl Scene {
     }
 
     /// Returns the scene like [`Scene::try_quick`], but without the code that explains a custom run,
-    /// which loads later. The verdict on such a run is [pending](Verdict::pending), and a comparison
-    /// with one has no preview.
+    /// which loads later. The verdict on such a run is [pending](Verdict::pending). It has no preview in
+    /// a comparison, nor in a figure, whose height would change with the verdict.
     pub fn try_preview(spec: SceneSpec, placement: Placement) -> Option<Scene> {
-        if spec.compared.is_none() && spec.primary.params().scenario == Scenario::Custom {
+        let is_custom = spec.primary.params().scenario == Scenario::Custom;
+        if is_custom
+            && placement == Placement::Page
+            && spec.compared.is_none()
+            && !spec.is_client_view
+        {
             return Scene::try_with(spec, placement, |_| Some(Verdict::pending()));
         }
         Scene::try_with(spec, placement, |run| quick_verdict(run, explain_built_in_within))

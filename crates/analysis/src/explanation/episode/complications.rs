@@ -138,6 +138,12 @@ impl EpisodeFaults<'_> {
         let Holder { run, client, tenure, attempt, .. } = *holder;
         let event = &run.trace.events[exit.event];
         let is_own = event.client() == Some(client) && tenure.belongs_to(event.process_of(client));
+        let cancels_restart = !exit.fault.restarts_client()
+            && holder.halting_fault().is_some_and(|halt| halt.fault.restarts_client());
+        if is_own && cancels_restart && attempt.includes(event) {
+            self.list.push((exit.id, Some(FaultRole::CancelsRestart)));
+            return;
+        }
         if !is_own || !(tenure.span.from..=tenure.span.to).contains(&event.at) {
             return;
         }

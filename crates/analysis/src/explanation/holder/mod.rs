@@ -128,6 +128,7 @@ impl<'a> Holder<'a> {
         let own = (self.client, self.attempt.number);
         let mut failures = self.run.failed_messages(self.attempt, MessageTopic::Release);
         let is_queued = self.run.setup().client_connection().queues_requests()
+            && self.attempt.crashed_at.is_none_or(|at| self.tenure.span.to <= at)
             && failures.any(|streak| streak.fate == MessageFate::Refused);
         match retries.find(|retry| (retry.client, retry.attempt) == own) {
             None if is_queued => ReleaseRetries::Queued,

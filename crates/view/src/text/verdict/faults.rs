@@ -33,6 +33,7 @@ impl VerdictWriter<'_> {
             Some(FaultRole::BlocksRenewal(holder)) => holds_up(holder, "check of the lock"),
             Some(FaultRole::BlocksRelease(holder)) => holds_up(holder, "release"),
             Some(FaultRole::EndsRelease) => ", so it stops trying to release the lock".into(),
+            Some(FaultRole::CancelsRestart) => " during its shutdown, so it never restarts".into(),
             Some(FaultRole::HandsLockOn) => ". Its new process inherits the lock".into(),
             Some(FaultRole::PreventsWorse) => ", without which the run would end worse".into(),
             Some(FaultRole::ResetsTimer) => ", so it has to time the whole lease anew".into(),

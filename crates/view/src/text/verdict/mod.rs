@@ -65,6 +65,11 @@ impl Verdict {
         }
     }
 
+    /// Returns whether this is the [placeholder](Verdict::pending).
+    pub fn is_pending(&self) -> bool {
+        self.title == Verdict::PENDING_TITLE
+    }
+
     /// Removes the steps and the notes. The remedy for the gap in fencing stays, because without
     /// it, the headline would say that fencing does not work.
     pub(crate) fn remove_explanation(&mut self) {

@@ -55,6 +55,12 @@ fn preview_has_the_verdict_unless_the_run_is_custom() {
         let preview = Scene::try_preview(spec, Placement::Page).expect("the run is quick");
         let is_custom = params.scenario == Scenario::Custom;
         assert_eq!(preview.verdict, if is_custom { Verdict::pending() } else { quick.verdict });
+        assert_eq!(Scene::try_preview(spec, Placement::Embedded).is_none(), is_custom);
+        let client_view = SceneSpec { is_client_view: true, ..spec };
+        assert!(
+            Scene::try_preview(client_view, Placement::Page)
+                .is_some_and(|scene| !scene.verdict.is_pending())
+        );
     }
 }
 
