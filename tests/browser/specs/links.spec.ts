@@ -116,6 +116,7 @@ test("a link starts a search only while its sender sees that", async ({ page }) 
   await expect(page).not.toHaveURL(/ask=/);
 
   await open(page, "ask=search");
+  await expect(page.getByRole("button", { name: /^(Stop|Find a fault)/ })).toBeVisible();
   await page.getByRole("combobox", { name: "Scenario" }).selectOption("crash");
   await expect(page).toHaveURL(/scenario=crash$/);
   await page.keyboard.press("Escape");
