@@ -2,7 +2,16 @@
 
 import { expect, type FrameLocator, type Page, test } from "@playwright/test";
 import { Figure, openHost, SCRIPT } from "../host";
-import { COMMON_WINDOWS, caption, diagram, expectToFit, open, pixels, scrollsHorizontally, WINDOWS } from "../simulator";
+import {
+  COMMON_WINDOWS,
+  caption,
+  diagram,
+  expectToFit,
+  open,
+  pixels,
+  scrollsHorizontally,
+  WINDOWS,
+} from "../simulator";
 
 const markers = (root: Page | FrameLocator) => root.locator(".marker-button:visible");
 const shownStep = (root: Page | FrameLocator) => root.locator(".marker-step");
