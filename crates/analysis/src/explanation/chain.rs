@@ -14,7 +14,6 @@ use locksim_model::{ClientId, OutcomeClass, Property, Time};
 
 use super::downtime::{self, Downtime, ends_with_election};
 use super::ending::{self, unread_writes};
-use super::episode::has_gone_wrong;
 use super::holder::{Fate, Holder};
 use super::rival::{self, Succession};
 use super::step::{
@@ -520,7 +519,7 @@ impl<'a> ChainBuilder<'a> {
     /// the first that goes wrong at all.
     fn failed_tenure(&self) -> Option<usize> {
         let run = self.run;
-        let failed = || (0..run.tenures.len()).filter(|&index| has_gone_wrong(run, index));
+        let failed = || (0..run.tenures.len()).filter(|&index| run.has_gone_wrong(index));
         let costs_update = |index: &usize| !run.has_written(run.tenures[*index].client);
         (ending::unguarded_write(run).and_then(|write| run.attempt_of(write.sent.event).tenure))
             .or_else(|| failed().find(costs_update))

@@ -6,7 +6,6 @@ use locksim_model::event::LockEndReason;
 use locksim_model::protocol::CleanupPolicy;
 use locksim_model::{ClientId, Duration, EventKind};
 
-use super::episode::has_gone_wrong;
 use crate::run::{ClientAttempt, Interval, NEVER, Run};
 
 /// An interval in which a live client wanted to work but no client did.
@@ -80,7 +79,7 @@ impl Downtime {
     /// if it does not end within the run.
     pub fn of(run: &Run) -> Option<Downtime> {
         let needs_election = run.workload().is_leader()
-            && (0..run.tenures.len()).any(|index| has_gone_wrong(run, index));
+            && (0..run.tenures.len()).any(|index| run.has_gone_wrong(index));
         let lease = run.setup().profile().lease().unwrap_or_default();
         let counts = |idle: &&Interval| {
             !needs_election || idle.duration() > lease || ends_with_election(run, **idle)

@@ -5,17 +5,17 @@
 //! earlier fault has already been shown to cause.
 
 mod complications;
+mod influence;
 mod restart;
 
 use std::ptr;
 
 use locksim_model::activity::Activity;
 use locksim_model::causes::{ActivitySpan, FaultId, ObservedFault};
-use locksim_model::event::LockEndReason;
 use locksim_model::{ClientId, Interval, Time};
 
+pub(super) use self::influence::Influence;
 use super::chain::{Chain, ChainBuilder};
-use super::harmless::Influence;
 use super::step::{
     Ending, FaultRole, LockEnd, LockHazard, Progress, Rival, RivalAction, Step, StepKind,
 };
@@ -85,7 +85,7 @@ impl Episodes {
         let run = builder.run;
         for index in 0..run.tenures.len() {
             if episodes.unclaimed_faults(run).any(|fault| is_near_tenure(run, fault, index))
-                && has_gone_wrong(run, index)
+                && run.has_gone_wrong(index)
             {
                 episodes.add(builder.brief_chain(index), builder);
             }
@@ -281,28 +281,6 @@ fn is_felt_in_period(run: &Run, fault: &ObservedFault, due: Time) -> bool {
         Interval { from: due, to: due + run.setup().workload.period().unwrap_or_default() };
     run.setup().client_ids().any(|client| {
         run.trace.causes.activities_in(client, period).any(|span| span.fault == Some(fault.id))
-    })
-}
-
-/// Returns whether the tenure at `index` costs its holder the lock or its work, or lets a write
-/// through that the lock does not protect.
-pub(super) fn has_gone_wrong(run: &Run, index: usize) -> bool {
-    let tenure = &run.tenures[index];
-    let is_lost = tenure.end_reason.is_some_and(|reason| reason != LockEndReason::Released);
-    let is_stuck = tenure.span.to == NEVER && run.trace.outcome.is_stuck();
-    if is_lost || is_stuck {
-        return true;
-    }
-
-    run.attempts().filter(|attempt| attempt.tenure == Some(index)).any(|attempt| {
-        let has_stopped = attempt.exited_at().is_some() || attempt.hangs_forever();
-        let is_done = !run.workload().is_leader() && run.writes_of(attempt).next().is_some();
-        let is_overdue = |at| !run.is_lease_suspended(attempt.id, at);
-        attempt.aborted.is_some()
-            || (has_stopped && !is_done)
-            || run.rejected_writes.iter().any(|write| run.is_sent_in(&write.sent, attempt))
-            || (run.writes_of(attempt))
-                .any(|write| !write.has_lock || (!write.has_lease && is_overdue(write.at)))
     })
 }
 

@@ -2,13 +2,13 @@
 
 use locksim_model::causes::ObservedFault;
 use locksim_model::event::LockEndReason;
-use locksim_model::{ClientId, Fault, FaultKind, Outcome, OutcomeClass, Property, Start, Target};
+use locksim_model::{ClientId, Fault, FaultKind, OutcomeClass, Start, Target};
 
-use super::chain::{Chain, ChainBuilder};
-use super::episode::Episodes;
+use super::chain::ChainBuilder;
+use super::episode::{Episodes, Influence};
 use super::holder::{Holder, affects};
 use super::step::Protection;
-use crate::diagnosis::{Cause, is_violated, rerun_without, shifts_faults};
+use crate::diagnosis::Cause;
 use crate::run::{NEVER, Run};
 
 /// A fault that costs no lock, update or job.
@@ -47,17 +47,6 @@ pub enum HarmlessReason {
     NoBlockedRenewal(ClientId),
     /// This holder keeps its lock, for another reason.
     LockUnchanged(ClientId),
-}
-
-/// What a rerun shows about a fault that no record ties to an episode.
-#[derive(Clone, Copy, PartialEq, Debug)]
-pub(super) enum Influence {
-    /// The run ends in the same way without it.
-    None,
-    /// The run ends differently without it, but only because it shifts other events in time.
-    Timing,
-    /// The other faults hit the same holders without it, and the run then has this class.
-    Direct(OutcomeClass),
 }
 
 impl ChainBuilder<'_> {
@@ -114,32 +103,6 @@ impl ChainBuilder<'_> {
             attempt.exited_at().unwrap_or(attempt.finished_at) <= at
         };
         HarmlessFault::Inactive(fault, fault.target.client().filter(has_exited))
-    }
-
-    /// Runs the simulation again without `fault`, and without those that share its effect.
-    pub(super) fn influence(&self, fault: &ObservedFault, episodes: &Episodes) -> Influence {
-        let run = self.run;
-        let sharing = self.faults.iter().filter(|other| other.id == fault.id);
-        let causes: Vec<Cause> = sharing.map(|other| Cause::Fault(other.fault)).collect();
-        let without =
-            Outcome::with_budget(&rerun_without(&run.resolved, &run.trace, &causes), self.budget);
-
-        let is_same = |property: &Property| {
-            is_violated(*property, &without) == is_violated(*property, &run.trace.outcome)
-        };
-        if without.class() == OutcomeClass::Incomplete || Property::ALL.iter().all(is_same) {
-            return Influence::None;
-        }
-        let others: Vec<ObservedFault> = episodes.iter().flat_map(Chain::faults).collect();
-        // A pause that is over before anything goes wrong leaves nothing behind but a delay.
-        let is_early_pause = fault.fault.kind == FaultKind::Pause
-            && !others.is_empty()
-            && others.iter().all(|other| fault.span.to <= other.span.from);
-        if is_early_pause || shifts_faults(run, &causes, &others, self.budget) {
-            Influence::Timing
-        } else {
-            Influence::Direct(without.class())
-        }
     }
 
     /// Returns the first holder that a fault hits while it works.

@@ -4,15 +4,15 @@ use locksim_model::activity::{Activity, Blocker};
 use locksim_model::causes::{
     ActivitySpan, Denial, EndingFault, FailedMessages, ObservedFault, SentWrite,
 };
-use locksim_model::event::{DisconnectionCause, LockEndReason, MessageTopic};
+use locksim_model::event::{DisconnectionCause, LockEndReason, MessageTopic, Period};
 use locksim_model::fact::{AbandonReason, LeaseOrigin, MessageFate};
 use locksim_model::{ClientId, Duration, EventKind, Interval, Route, Time};
 use locksim_params::Scenario;
 
-use super::Run;
 use super::types::{
     AcceptedWrite, ClientAttempt, DelayedMessage, DisplacedHolder, ServerKey, Tenure,
 };
+use super::{NEVER, Run};
 
 /// The minimum time for which a renewal must stay unconfirmed to be marked as failed.
 const MIN_FAILURE_DURATION: Duration = Duration::from_millis(100);
@@ -29,6 +29,39 @@ impl Run {
     /// Returns whether more than one of the [chosen faults](Self::chosen_faults) takes effect.
     pub fn has_several_faults(&self) -> bool {
         self.chosen_faults().count() > 1
+    }
+
+    /// Returns whether the tenure at `index` costs its holder the lock or its work, or lets a write
+    /// through that the lock does not protect.
+    pub(crate) fn has_gone_wrong(&self, index: usize) -> bool {
+        let tenure = &self.tenures[index];
+        let is_lost = tenure.end_reason.is_some_and(|reason| reason != LockEndReason::Released);
+        let is_stuck = tenure.span.to == NEVER && self.trace.outcome.is_stuck();
+        if is_lost || is_stuck {
+            return true;
+        }
+
+        self.attempts().filter(|attempt| attempt.tenure == Some(index)).any(|attempt| {
+            let has_stopped = attempt.exited_at().is_some() || attempt.hangs_forever();
+            let is_done = !self.workload().is_leader() && self.writes_of(attempt).next().is_some();
+            let is_overdue = |at| !self.is_lease_suspended(attempt.id, at);
+            attempt.aborted.is_some()
+                || (has_stopped && !is_done)
+                || self.rejected_writes.iter().any(|write| self.is_sent_in(&write.sent, attempt))
+                || (self.writes_of(attempt))
+                    .any(|write| !write.has_lock || (!write.has_lease && is_overdue(write.at)))
+        })
+    }
+
+    /// Returns whether a restart of its client ends a fault.
+    pub fn ends_with_restart(&self, fault: &ObservedFault) -> bool {
+        fault.end_event.is_some_and(|end| self.trace.events[end].kind == EventKind::Restarted)
+    }
+
+    /// Returns the job that was last due at the event with the index `event`, if there is one.
+    pub fn job_due_at(&self, event: usize) -> Option<Period> {
+        let at = self.trace.events[event].at;
+        self.jobs.iter().rfind(|job| job.due <= at).map(|job| job.period)
     }
 
     /// Returns whether a fault makes a message fail, or holds up a client.

@@ -213,9 +213,10 @@ impl Run {
         later.find(|later| attempt.process().precedes(later.process()))?.restarted_at
     }
 
-    /// Returns whether `event`, which must concern `client`, is about a process that a restart has
-    /// already replaced.
-    pub fn concerns_replaced_process(&self, event: &Event, client: ClientId) -> bool {
+    /// Returns whether the event with the index `event`, which must concern `client`, is about a process
+    /// that a restart has already replaced.
+    pub fn concerns_replaced_process(&self, event: usize, client: ClientId) -> bool {
+        let Some(event) = self.trace.events.get(event) else { return false };
         let is_later = |attempt: &ClientAttempt| {
             attempt.restarted_at.is_some_and(|at| at <= event.at)
                 && event.process_of(client).precedes(attempt.process())

@@ -6,7 +6,7 @@ use locksim_model::causes::{FaultId, LeasePeriod, ObservedFault};
 use locksim_model::event::{LockEndReason, MessageTopic};
 use locksim_model::{ClientId, Duration, EventKind, Interval, RenewalPolicy, Time};
 
-use super::{has_gone_wrong, restart};
+use super::restart;
 use crate::assumption::hides_server;
 use crate::explanation::chain::{Chain, ChainBuilder};
 use crate::explanation::ending;
@@ -154,7 +154,7 @@ impl EpisodeFaults<'_> {
         let role = match last_activity {
             _ if event.generation < attempt.generation => Some(FaultRole::HandsLockOn),
             Some(Activity::Releasing) if is_lost => Some(FaultRole::EndsRelease),
-            Some(Activity::Hung | Activity::Writing) if has_gone_wrong(run, holder.index) => None,
+            Some(Activity::Hung | Activity::Writing) if run.has_gone_wrong(holder.index) => None,
             _ => return,
         };
         self.list.push((exit.id, role));
@@ -196,7 +196,7 @@ impl EpisodeFaults<'_> {
     fn add_holder_faults(&mut self, holder: &Holder) {
         let Holder { client, tenure, attempt, index, .. } = *holder;
         let run = self.run;
-        if !has_gone_wrong(run, index) {
+        if !run.has_gone_wrong(index) {
             return;
         }
 

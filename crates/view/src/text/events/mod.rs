@@ -65,7 +65,7 @@ fn replaced_client(event: &AnnotatedEvent, run: &Run) -> Option<ClientId> {
         ) => write.client,
         _ => return None,
     };
-    let is_replaced = run.concerns_replaced_process(run.trace.events.get(event.event)?, client);
+    let is_replaced = run.concerns_replaced_process(event.event, client);
     if is_replaced { Some(client) } else { None }
 }
 

@@ -9,7 +9,7 @@ use locksim_model::causes::ObservedFault;
 use locksim_model::protocol::Protocol;
 use locksim_model::protocol::Transport;
 
-use locksim_model::{ClientId, Duration, EventKind, Extent, Fault, FaultKind, OutageMode, Target};
+use locksim_model::{ClientId, Duration, Extent, Fault, FaultKind, OutageMode, Target};
 
 use super::expiry::lost_release;
 use super::{VerdictWriter, sentence};
@@ -36,8 +36,7 @@ impl VerdictWriter<'_> {
     /// Returns how long a fault lasts. A pause or a hang that a restart cuts short keeps its duration,
     /// because its process has not lived to see either end.
     fn duration(&self, observed: &ObservedFault) -> Duration {
-        let is_restart = |end: usize| self.run.trace.events[end].kind == EventKind::Restarted;
-        if observed.end_event.is_some_and(is_restart) && !observed.fault.kind.ends_process() {
+        if self.run.ends_with_restart(observed) && !observed.fault.kind.ends_process() {
             return observed.fault.duration();
         }
         observed.span.duration()

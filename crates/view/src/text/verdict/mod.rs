@@ -201,8 +201,7 @@ impl VerdictWriter<'_> {
         let begins_episode = !episodes.others.is_empty() && ptr::eq(parts[0], chain.parts()[0]);
         let job = chain.tenure.and_then(|index| self.run.attempt_for_tenure(index).period);
         // A fault such as a clock change can begin several jobs before it has an effect.
-        let at = self.run.trace.events[parts[0].event].at;
-        let current = self.run.jobs.iter().rfind(|job| job.due <= at).map(|job| job.period);
+        let current = self.run.job_due_at(parts[0].event);
         match job {
             Some(job) if begins_episode && parts[0].fault().is_some() && current == Some(job) => {
                 format!("Job {job}: {text}")
