@@ -194,7 +194,8 @@ impl OutcomeTracker {
             let file = self.files.iter().find(|(version, _)| *version == wanted);
             file.map(|(_, lines)| *lines).unwrap_or_default()
         };
-        let (mut lines, replaced) = (lines_of(write.base_version), lines_of(self.version));
+        let replaced = lines_of(self.version);
+        let mut lines = lines_of(write.base_version);
         lines.insert(write.client);
         self.files.push((version, lines));
         write.base_version < self.version && lines.union(replaced) == lines

@@ -340,9 +340,8 @@ fn withholds_stale_copy(run: &Run, attempt: &ClientAttempt) -> bool {
 /// Returns the step in which a holder stops for good after it has lost the lock.
 pub(super) fn late_exit(holder: &Holder) -> Option<Step> {
     let exit = holder.halting_fault().filter(|exit| holder.tenure.span.to < exit.span.from)?;
-    let attempt = holder.attempt;
-    let has_stale_copy = withholds_stale_copy(holder.run, attempt);
-    let drops_copy = has_stale_copy && exit.fault.kind != FaultKind::Hang;
+    let drops_copy =
+        withholds_stale_copy(holder.run, holder.attempt) && exit.fault.kind != FaultKind::Hang;
     let role = if drops_copy { Some(FaultRole::DropsStaleCopy) } else { None };
     Some(Step { event: exit.event, kind: StepKind::Complication(*exit, role) })
 }

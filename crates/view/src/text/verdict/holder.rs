@@ -366,7 +366,8 @@ impl VerdictWriter<'_> {
     }
 
     fn closed_connection(&self, holder: ClientId) -> String {
-        let (lock, backend) = (self.service.connection().lock, self.service.backend);
+        let lock = self.service.connection().lock;
+        let backend = self.service.backend;
         // Another fault can keep the news from the server.
         if self.run.has_several_faults() {
             return format!(
@@ -393,7 +394,9 @@ impl VerdictWriter<'_> {
     }
 
     fn longer_lease(&self, holder: ClientId, kind: FaultKind, renews: bool) -> String {
-        let (lease, backend, fault) = (self.lease(), self.service.backend, fault_noun(kind));
+        let lease = self.lease();
+        let backend = self.service.backend;
+        let fault = fault_noun(kind);
         match (kind, renews) {
             _ if OutageMode::from_kind(kind).is_some()
                 && matches!(self.setup.profile().protocol, Protocol::Sessions(_)) =>

@@ -109,13 +109,13 @@ fn faults_with_consequences(run: &Run) -> Vec<FaultId> {
     let causes = &run.trace.causes;
     let mut faults = Vec::new();
     for tenure in &run.tenures {
-        let Some(end) = tenure.end.filter(|_| tenure.end_reason != Some(LockEndReason::Released))
-        else {
+        let Some(end) = tenure.end else { continue };
+        if tenure.end_reason == Some(LockEndReason::Released) {
             continue;
-        };
+        }
         faults.extend(end.fault.map(|fault| fault.id()));
-        let Some(period) = end.period.filter(|_| end.fault.is_none()) else { continue };
-        if tenure.end_reason != Some(LockEndReason::Expired) {
+        let Some(period) = end.period else { continue };
+        if end.fault.is_some() || tenure.end_reason != Some(LockEndReason::Expired) {
             continue;
         }
 
@@ -349,7 +349,8 @@ fn each_number_in_a_headline_agrees_with_the_events() {
     for run in played_runs(4_000).filter(|run| run.has_several_faults()) {
         let verdict = verdict_of(&run);
         let title = &verdict.title;
-        let (count, seconds) = (stated_count(title), stated_seconds(title));
+        let count = stated_count(title);
+        let seconds = stated_seconds(title);
         if count.is_none() && seconds.is_none() {
             continue;
         }
