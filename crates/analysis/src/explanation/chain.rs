@@ -78,6 +78,11 @@ impl Chain {
         self.names(fault) && !self.complications.iter().any(borrows)
     }
 
+    /// Returns whether a step on a bare majority stands for the [hidden servers](Self::hidden_servers).
+    pub(super) fn states_hidden_servers(&self) -> bool {
+        self.has(|kind| matches!(kind, StepKind::Disruption(_, LockHazard::BareMajority)))
+    }
+
     pub(super) fn first_event(&self) -> usize {
         self.parts().first().map_or(0, |first| first.event)
     }

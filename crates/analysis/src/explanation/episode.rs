@@ -168,6 +168,13 @@ impl Episodes {
         };
         chain.steps.retain(|step| !is_told(step));
         chain.complications.retain(|step| !is_told(step));
+        if !chain.states_hidden_servers() {
+            for hidden in std::mem::take(&mut chain.hidden_servers) {
+                if !self.iter().any(|other| other.names(&hidden)) {
+                    chain.add_complication(&hidden, None);
+                }
+            }
+        }
         restart::shorten(&mut chain, run);
         self.others.push(chain);
     }

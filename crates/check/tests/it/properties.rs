@@ -692,9 +692,10 @@ fn error_quotes_limit_from_table() {
         .iter()
         .flat_map(|it| it.current.findings.iter().enumerate().map(move |finding| (it, finding)));
     assert_all(errors, |assessment, (index, finding)| {
-        let Some(requirement) = finding.requirement.filter(|_| finding.is_error()) else {
+        if !finding.is_error() {
             return true;
-        };
+        }
+        let Some(requirement) = finding.requirement else { return true };
         let name = match requirement {
             Requirement::Outage => "Outage tolerance",
             Requirement::FailoverTime => "Failover time",

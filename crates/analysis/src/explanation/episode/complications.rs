@@ -11,9 +11,7 @@ use crate::assumption::hides_server;
 use crate::explanation::chain::{Chain, ChainBuilder};
 use crate::explanation::ending;
 use crate::explanation::holder::Holder;
-use crate::explanation::step::{
-    Ending, ExpiryCause, FaultRole, LockEnd, LockHazard, Rival, StepKind,
-};
+use crate::explanation::step::{Ending, ExpiryCause, FaultRole, LockEnd, Rival, StepKind};
 use crate::run::{NEVER, Run};
 
 /// The faults of an episode, each with its role unless that is obvious.
@@ -62,8 +60,7 @@ impl ChainBuilder<'_> {
                 continue;
             };
             let is_stated = hides_server(&fault.fault)
-                && chain
-                    .has(|kind| matches!(kind, StepKind::Disruption(_, LockHazard::BareMajority)))
+                && chain.states_hidden_servers()
                 && chain.tenure.is_some_and(|index| fault.event < run.tenures[index].event);
             if is_stated && !chain.names(fault) {
                 chain.hidden_servers.push(*fault);

@@ -38,7 +38,15 @@ fn faulty_runs() -> impl Iterator<Item = Run> {
     let custom = sample(custom_setups(ServiceKind::ALL)).take(sweep::input_count(2_000));
     let restarts = sample(restart_setups()).take(sweep::input_count(2_000));
     let others = custom.chain(restarts).map(|params| Run::of(&params.resolve()));
-    played_runs(3_000).chain(others)
+    // An earlier episode has already told the step that states a hidden server.
+    let hidden = resolve_query(
+        "service=redlock&workload=cron&scenario=custom&lease=1.534&renew=work&check=on&abort=on&retry-work=on\
+         &work=2.75&every=3.484&schedule=fixed-delay&hold=0.25&interval=2.1&unlock=early&shutdown=release\
+         &seed=2781789938&starts=0,1.742&tries=28&release=naive&request-timeout=0.363\
+         &faults=stop:B:write~0.035:0.577,crash:B:4.94:7.737,partition:A-redis4:0,partition:A-redis5:0\
+         ,jump:redis3:acquired:2.534",
+    );
+    played_runs(3_000).chain(others).chain([Run::of(&hidden)])
 }
 
 fn harmless_faults(explanation: &Explanation) -> &[HarmlessFault] {
