@@ -178,9 +178,7 @@ fn phrases_for_violation(property: Property) -> &'static [&'static str] {
         Property::LostUpdate => &["is lost.", "are lost.", "overwrite each other."],
         Property::Duplicate => &["The email is sent", "sent more than once"],
         Property::WorkOverlap => &["overlap for", "overlap twice", " times, for "],
-        Property::LeaseOverlap => {
-            &["lock at the same time", "that they hold", "still believes", "overlap for"]
-        }
+        Property::LeaseOverlap => &["lock at the same time", "that they hold", "still believes"],
         Property::LateWrite => &[" late", "without the lock"],
         Property::Stuck => &[
             " up waiting",
@@ -213,6 +211,9 @@ fn every_cause_and_violation_is_in_a_step_or_a_note() {
         "service=kubernetes&workload=cron&scenario=outage&lease=2.5&pause=3&outage-mode=refuse&renew=work\
          &work=2.25&every=1&schedule=fixed-delay&hold=2.264&unlock=early&shutdown=release&jitter=277.718\
          &seed=1306601114&worst-backoff=on&release=naive",
+        // The leases overlap in every period, and the note counts the overlaps of the jobs.
+        "service=shedlock&workload=cron&scenario=custom&lease=2&every=2.5&unlock=early&seed=2038296122\
+         &faults=split:B:5.534,back:B:acquired~1.5:11.98&once=on&clock=slew&slew=57203",
         // B's timer is late, but its step is about the lock-delay.
         "service=chubby&workload=cron&scenario=delay&lease=0.713&pause=0.75&renew=work&retry-work=on\
          &work=0.25&every=2.737707&schedule=fixed-rate&hold=3&interval=1.918766&unlock=early&latency=250\
@@ -255,8 +256,12 @@ fn every_cause_and_violation_is_in_a_step_or_a_note() {
             }
 
             // Where two leases overlap and nothing worse happens, a late write adds nothing.
-            let is_reported =
-                phrases_for_violation(finding.property).iter().any(|phrase| text.contains(phrase));
+            let reports = |property| {
+                phrases_for_violation(property).iter().any(|phrase| text.contains(phrase))
+            };
+            // Work that overlaps stands for the leases that do.
+            let is_reported = reports(finding.property)
+                || (finding.property == Property::LeaseOverlap && reports(Property::WorkOverlap));
             let is_implied =
                 finding.property == Property::LateWrite && !diagnosis.class.is_violation();
             assert!(is_reported || is_implied || is_replaced, "{query}\n{finding:?}\n{text}");
