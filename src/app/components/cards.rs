@@ -1,12 +1,13 @@
 //! The cards of the state view, which show the lock, the clients' copies and the file at the playhead.
 
+use leptos::either::Either;
 use leptos::prelude::*;
 use locksim_analysis::snapshot::Belief;
 use locksim_model::{ClientId, StorageCheckKind, Time};
 use locksim_params::Participant;
 use locksim_view::cards::{
-    Cards, ClientCard, Connection, ConnectionState, Emphasis, Flights, FlyingCopy, Meter, Phrase,
-    Pose, ProcessState, ServerTile, Sheet, StorageCard, list_item,
+    Cards, ClientCard, Connection, ConnectionState, Emphasis, Flights, FlyingCopy, Line, LineState,
+    Meter, Phrase, Pose, ProcessState, ServerTile, Sheet, StorageCard,
 };
 
 use crate::app::browser;
@@ -135,7 +136,7 @@ fn Client(id: ClientId, card: ClientCard) -> impl IntoView {
 fn Storage(card: StorageCard) -> impl IntoView {
     view! {
         <div class="card storage-card">
-            <div>{title(Participant::Storage, "Storage")}{card.memory.map(phrase)}</div>
+            <div>{title(Participant::Storage, card.role)}{card.memory.map(phrase)}</div>
             <SheetView sheet=card.file />
             {phrase(card.rule)}
         </div>
@@ -181,20 +182,24 @@ fn FlyingCopies() -> impl IntoView {
     move || copies.get().into_iter().flatten().map(copy).collect_view()
 }
 
-/// The file, or a copy of it.
+/// The file, a copy of it, an email or the inbox.
 #[component]
 fn SheetView(sheet: Sheet) -> impl IntoView {
-    let Sheet { title, stamp, lines, lost_lines } = sheet;
+    let Sheet { title, stamp, lines } = sheet;
     let letter =
         |writer: ClientId| view! { <b data-client=writer.to_string()>{writer.to_string()}</b> " " };
-    let kept = |&writer: &ClientId| view! { <li>{letter(writer)}{list_item(writer)}</li> };
-    let lost = |&writer: &ClientId| {
-        view! { <li class="lost-line">{letter(writer)}<s>{list_item(writer)}</s>" lost"</li> }
+    let line = move |Line { writer, text, state }| {
+        let class = if state == LineState::Intact { None } else { Some("wrong-line") };
+        let text = match state {
+            LineState::Lost => Either::Left(view! { <s>{text}</s>" lost" }),
+            LineState::Intact | LineState::Wrong => Either::Right(text),
+        };
+        view! { <li class=class>{writer.map(letter)}{text}</li> }
     };
     view! {
         <div class="sheet">
             <div class="sheet-title">{phrase(title)}<span>{stamp}</span></div>
-            <ul>{lines.iter().map(kept).collect_view()}{lost_lines.iter().map(lost).collect_view()}</ul>
+            <ul>{lines.into_iter().map(line).collect_view()}</ul>
         </div>
     }
 }

@@ -93,11 +93,13 @@ test("a panel, the map, the client view and an open question take the cards away
   }
 });
 
-test("jobs, leaders and four clients have no state view", async ({ page }) => {
-  for (const query of ["workload=cron", "workload=leader", "clients=4"]) {
-    await open(page, query);
-    await expect(toggle(page)).toHaveCount(0);
-  }
+test("leaders and jobs have cards, and four clients do not", async ({ page }) => {
+  await openWithCards(page, "workload=leader&scenario=custom&faults=pause:A:1:8&t=8");
+  await expect(page.locator(".client-card")).toContainText(["I am the leader.", "I am the leader."]);
+  await openWithCards(page, "service=redis&workload=cron&scenario=late&pause=2&t=3");
+  await expect(file(page)).toHaveText(["B job 1: 2×"]);
+  await open(page, "clients=4");
+  await expect(toggle(page)).toHaveCount(0);
 });
 
 test("playback keeps the timeline on a phone until the cards have loaded", async ({ page }) => {
@@ -161,6 +163,8 @@ const AWKWARD_RUNS = [
   "service=redlock&scenario=clock-jump&nodes=7",
   "service=postgres&scenario=failover",
   "service=shedlock&scenario=clock-jump&lease=10m",
+  "workload=leader&scenario=partition&clients=3",
+  "service=redis&workload=cron&scenario=late&storage=idempotent",
 ];
 
 // The second size is a laptop at 200 % zoom.

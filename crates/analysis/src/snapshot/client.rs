@@ -1,12 +1,14 @@
 //! What a client does, believes and has in its copy at one instant.
 
 use locksim_model::activity::Activity;
-use locksim_model::event::{AbortReason, LockEndReason, MessageTopic, Version};
+use locksim_model::event::{
+    AbortReason, LockEndReason, MessageTopic, Period, SkipReason, Version, Write,
+};
 use locksim_model::{
     ClientId, Duration, Event, EventKind, Generation, Route, ServerId, StorageCheckKind, Time,
 };
 
-use super::{ClockOffset, Stamp};
+use super::{ClockOffset, Stamp, WriteCounts};
 use crate::Run;
 
 /// The state of a client.
@@ -28,9 +30,11 @@ pub struct ClientState {
     pub lock_end: Option<LockEndReason>,
     /// Its copy of the file, once its current attempt has read.
     pub copy: Option<FileCopy>,
+    /// The occurrence of a scheduled job that its process has begun last.
+    pub job: Option<Period>,
     /// What its write carries, if storage checks that.
     pub stamp: Option<Stamp>,
-    /// What has become of its update since it last acquired the lock.
+    /// What has become of its latest update or job.
     pub result: Option<UpdateResult>,
     /// The servers from which it is partitioned, where `None` stands for all.
     pub partitions: Vec<Option<ServerId>>,
@@ -67,6 +71,10 @@ pub enum Belief {
 pub struct FileCopy {
     /// The lines that it has read and its own, in alphabetical order.
     pub lines: Vec<ClientId>,
+    /// The version that it has read.
+    pub version: Version,
+    /// The writes that it has read, and the one that it makes.
+    pub writes: WriteCounts,
     /// Whether the file has changed between the read and the arrival of this copy, or until now.
     pub is_stale: bool,
 }
@@ -82,11 +90,15 @@ pub enum UpdateResult {
         had_lock: bool,
         /// The lines that the write has erased.
         overwritten: Vec<ClientId>,
+        /// Whether it is an email that had already arrived.
+        is_duplicate: bool,
     },
     /// Storage has rejected its write.
     Rejected,
     /// It has given up, and no write of it has arrived.
     Aborted(AbortReason),
+    /// It has skipped its job for this reason.
+    Skipped(SkipReason),
 }
 
 /// A message that a fault delays or has dropped.
@@ -120,6 +132,7 @@ impl ClientState {
             belief: None,
             lock_end: None,
             copy: None,
+            job: None,
             stamp: None,
             result: None,
             partitions: Vec::new(),
@@ -137,6 +150,11 @@ impl ClientState {
         }
         if state.belief == Some(Belief::Holds) && holder != Some(id) {
             state.belief = Some(Belief::WronglyHolds);
+        }
+        // Counting at each of a leader's many reads would take quadratic time.
+        if let Some(copy) = &mut state.copy {
+            copy.writes = WriteCounts::in_version(run, copy.version);
+            copy.writes.add(id);
         }
         state
     }
@@ -157,6 +175,7 @@ impl ClientState {
             }
             EventKind::Read { version, .. } => {
                 self.copy = Some(self.edited_copy(run, version, index));
+                self.result = None;
                 if check == StorageCheckKind::Conditional {
                     self.stamp = Some(Stamp::Version(version));
                 }
@@ -167,8 +186,12 @@ impl ClientState {
                 self.storage_message = fault.map(|_| DELAYED_WRITE);
             }
             EventKind::Aborted { reason } => {
-                if matches!(self.result, None | Some(UpdateResult::Sent | UpdateResult::Aborted(_)))
-                {
+                let is_open = matches!(
+                    self.result,
+                    None | Some(UpdateResult::Sent | UpdateResult::Aborted(_))
+                );
+                // A leader is never done, so that it stops matters more than its last write.
+                if is_open || run.workload().is_leader() {
                     self.result = Some(UpdateResult::Aborted(reason));
                 }
             }
@@ -177,11 +200,22 @@ impl ClientState {
                 self.exit = None;
                 self.lock_end = None;
                 self.copy = None;
+                self.job = None;
                 self.stamp = None;
                 self.result = None;
                 self.lock_message = None;
                 // A delayed write of the previous process is still on its way.
                 self.storage_message.take_if(|message| *message != DELAYED_WRITE);
+            }
+            EventKind::JobDue { period } => {
+                self.job = Some(period);
+                self.stamp = None;
+                self.result = None;
+                self.lock_end = None;
+            }
+            // A client that is still busy skips a job that it has not begun.
+            EventKind::JobSkipped { period, reason } if self.job == Some(period) => {
+                self.result = Some(UpdateResult::Skipped(reason))
             }
             EventKind::Retrying => {
                 self.copy = None;
@@ -199,11 +233,14 @@ impl ClientState {
     }
 
     fn edited_copy(&self, run: &Run, version: Version, event: usize) -> FileCopy {
-        let mut earlier = run.accepted_writes.iter().filter(|accepted| accepted.event < event);
+        let earlier = &run.accepted_writes
+            [..run.accepted_writes.partition_point(|accepted| accepted.event < event)];
         let has_line = |line: &ClientId| *line == self.id || run.authors_of(version).contains(line);
         FileCopy {
             lines: run.setup().client_ids().filter(has_line).collect(),
-            is_stale: earlier.any(|accepted| accepted.version > version),
+            version,
+            writes: WriteCounts::default(),
+            is_stale: earlier.last().is_some_and(|accepted| accepted.version > version),
         }
     }
 
@@ -239,6 +276,8 @@ impl ClientState {
     fn apply_remote(&mut self, run: &Run, index: usize) {
         let event = run.trace.events[index];
         let is_own = |client| client == self.id && event.generation == self.generation;
+        // A delayed email can arrive during a later job.
+        let is_current = |write: Write| is_own(write.client) && write.period == self.job;
         match event.kind {
             EventKind::Granted { client, .. } | EventKind::StaleLockRestored { client }
                 if is_own(client) =>
@@ -251,16 +290,19 @@ impl ClientState {
             EventKind::WriteBlocked { client, .. } if client == self.id => {
                 self.storage_message = Some(DELAYED_WRITE)
             }
-            EventKind::WriteRejected { write, .. } if is_own(write.client) => {
+            EventKind::WriteRejected { write, .. } if is_current(write) => {
                 self.result = Some(UpdateResult::Rejected);
                 self.storage_message = None;
             }
-            EventKind::WriteAccepted { write, .. } if is_own(write.client) => {
-                let accepted = run.accepted_writes.iter().find(|accepted| accepted.event == index);
+            EventKind::WriteAccepted { write, .. } if is_current(write) => {
+                let writes = &run.accepted_writes;
+                let accepted =
+                    writes.get(writes.partition_point(|accepted| accepted.event < index));
                 self.storage_message = None;
                 self.result = accepted.map(|accepted| UpdateResult::Accepted {
                     had_lock: accepted.has_lock,
                     overwritten: accepted.overwritten.clone(),
+                    is_duplicate: accepted.is_duplicate,
                 });
             }
             EventKind::WriteRejected { write, .. } if write.client == self.id => {

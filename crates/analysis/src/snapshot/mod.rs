@@ -1,4 +1,4 @@
-//! What the lock service, the clients and storage hold at one instant of a single update.
+//! What the lock service, the clients and storage hold at one instant of a run.
 //!
 //! A snapshot is folded from the events and causes up to its time, so it gives nothing away. Tenures
 //! and attempts would, because they are built with hindsight.
@@ -12,7 +12,7 @@ use locksim_model::event::Node;
 use locksim_model::fault::ClockDirection;
 use locksim_model::{Duration, Event, EventKind, Time};
 pub use service::{EndedLock, FailoverPhase, LeaseState, LockState, ServerState, ServiceState};
-pub use storage::{Stamp, StorageState};
+pub use storage::{JobState, Stamp, StorageState, WriteCounts};
 
 use crate::Run;
 

@@ -52,7 +52,10 @@ fn snapshot_has_the_holder_and_the_keys_that_the_diagram_draws() {
 #[test]
 fn snapshot_is_the_same_if_the_run_stops_after_it() {
     let mut stopped = 0;
-    for (run, steps) in random_runs().zip((5..90).cycle()) {
+    let recurring = sample(mixed_setups()).filter(|params| params.workload.repeats());
+    let recurring =
+        recurring.take(sweep::input_count(1_000)).map(|params| Run::of(&params.resolve()));
+    for (run, steps) in random_runs().chain(recurring).zip((5..90).cycle()) {
         let trace = Trace::with_budget(run.setup(), &StepBudget::of(steps));
         let (start, query) = (Run::from_trace(&run.resolved, trace), query_string(run.params()));
         stopped += usize::from(start.trace.end < run.trace.end);

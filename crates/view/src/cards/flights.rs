@@ -6,11 +6,11 @@
 use std::ops::Range;
 
 use locksim_analysis::Run;
-use locksim_analysis::snapshot::Snapshot;
+use locksim_analysis::snapshot::{Snapshot, WriteCounts};
 use locksim_model::causes::SentWrite;
 use locksim_model::{ClientId, Time};
 
-use super::{Sheet, client};
+use super::Sheet;
 use crate::diagram::{FLIGHT_MS, ease};
 
 /// The shortest flight that is more than a flicker, in milliseconds.
@@ -75,35 +75,40 @@ impl Flights {
         for read in &run.reads {
             let acquired_at = run.attempt_at(read.client, read.received_at).acquired_at;
             // A copy cannot leave before the file has its lines.
-            let written = run.accepted_writes.iter().rfind(|write| write.at <= read.served_at);
+            let writes = &run.accepted_writes;
+            let written =
+                writes[..writes.partition_point(|write| write.at <= read.served_at)].last();
             let earliest =
                 reach(acquired_at.max(written.map(|write| write.at)).unwrap_or_default());
             let landing = reach(read.received_at);
-            let title = client::copy_title(read.client);
-            let sheet = Sheet { title, lines: read.authors.clone(), ..Sheet::default() };
-            let start = FlyingCopy { client: read.client, sheet, pose: Pose::FILE };
             let playback_ms = earliest.max(landing - FLIGHT_MS)..landing;
-            flights.0.push(Flight { playback_ms, start, end: Pose::CLIENT });
+            if is_visible(&playback_ms) {
+                let version = written.map(|write| write.version).unwrap_or_default();
+                let counts = WriteCounts::in_version(run, version);
+                let sheet = Sheet::read(read.client, &read.authors, counts, run.workload());
+                let start = FlyingCopy { client: read.client, sheet, pose: Pose::FILE };
+                flights.0.push(Flight { playback_ms, start, end: Pose::CLIENT });
+            }
         }
         for write in &run.trace.causes.writes {
             flights.add_write(run, write, reach);
         }
-        flights
-            .0
-            .retain(|flight| flight.playback_ms.end - flight.playback_ms.start >= MIN_FLIGHT_MS);
         flights
     }
 
     fn add_write(&mut self, run: &Run, write: &SentWrite, reach: &dyn Fn(Time) -> f64) {
         let client = run.attempt_of(write.event).id;
         let sent_at = run.trace.events[write.event].at;
-        let Some(sheet) = client::copy(&Snapshot::of(run, sent_at).clients[client.index()]) else {
-            return;
-        };
-
         let mut fly = |playback_ms, pose, end| {
-            let start = FlyingCopy { client, sheet: sheet.clone(), pose };
-            self.0.push(Flight { playback_ms, start, end });
+            // A snapshot is too slow to take for each of a leader's many writes.
+            if is_visible(&playback_ms)
+                && let Some(sheet) = Sheet::held_by(
+                    &Snapshot::of(run, sent_at).clients[client.index()],
+                    run.workload(),
+                )
+            {
+                self.0.push(Flight { playback_ms, start: FlyingCopy { client, sheet, pose }, end });
+            }
         };
         let departure = reach(sent_at);
         let Some(arrival) = write.arrival else {
@@ -119,7 +124,8 @@ impl Flights {
         } else {
             fly(departure..landing, Pose::CLIENT, target);
         }
-        if is_rejected {
+        // Playback passes repetitions at once, and all of their bounces would pile up.
+        if is_rejected && (!run.workload().repeats() || is_visible(&(departure..landing))) {
             fly(landing..landing + FLIGHT_MS, target, Pose::CLIENT);
         }
     }
@@ -139,4 +145,8 @@ impl Flights {
         };
         current.map(advance).collect()
     }
+}
+
+fn is_visible(playback_ms: &Range<f64>) -> bool {
+    playback_ms.end - playback_ms.start >= MIN_FLIGHT_MS
 }

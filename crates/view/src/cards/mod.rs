@@ -7,14 +7,17 @@
 mod client;
 mod flights;
 mod lock;
+mod sheet;
 mod storage;
+mod words;
 
 pub use client::{ClientCard, Connection, ConnectionState, ProcessState};
 pub use flights::{Flights, FlyingCopy, Pose};
 pub use lock::{LockCard, Meter, ServerTile};
 use locksim_analysis::Run;
 use locksim_analysis::snapshot::{ClockOffset, Moment, Snapshot};
-use locksim_model::{ClientId, Duration, Setup, WorkloadKind};
+use locksim_model::{Duration, Setup};
+pub use sheet::{Line, LineState, Sheet};
 pub use storage::StorageCard;
 
 /// The most clients whose cards fit side by side.
@@ -22,10 +25,7 @@ const MAX_CLIENTS: usize = 3;
 
 /// Returns whether the state view can show a run of `setup`.
 pub fn has_cards(setup: &Setup) -> bool {
-    match setup.workload.kind() {
-        WorkloadKind::Update => setup.client_ids().count() <= MAX_CLIENTS,
-        WorkloadKind::Cron | WorkloadKind::Leader => false,
-    }
+    setup.client_ids().count() <= MAX_CLIENTS
 }
 
 /// The content of all cards at one instant.
@@ -82,24 +82,6 @@ impl Emphasis {
     fn of(self, text: impl Into<String>) -> Phrase {
         Phrase { text: text.into(), emphasis: self }
     }
-}
-
-/// The file, or a copy of it. Each line is named by its writer.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct Sheet {
-    /// Its name.
-    pub title: Phrase,
-    /// The token, version or lock value that travels with it. Empty unless storage checks one.
-    pub stamp: String,
-    /// The lines that it has.
-    pub lines: Vec<ClientId>,
-    /// The lines that were overwritten.
-    pub lost_lines: Vec<ClientId>,
-}
-
-/// Returns the line that a client adds to the shopping list.
-pub fn list_item(client: ClientId) -> &'static str {
-    ["apples", "bread", "cheese", "dates", "eggs"][client.index()]
 }
 
 /// Formats a duration in one unit, rounded to a tenth: "4.6 s", "2.0 min".

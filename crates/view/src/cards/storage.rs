@@ -11,25 +11,26 @@ use super::{Phrase, Sheet};
 /// The card of storage.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct StorageCard {
+    /// Its role, which is its title unless the author names it.
+    pub role: &'static str,
     /// The highest token or the version, if storage remembers one.
     pub memory: Option<Phrase>,
     /// Which writes storage rejects, or why it has rejected one. It wraps to at most four lines.
     pub rule: Phrase,
-    /// The file.
+    /// The file, or the inbox of a scheduled job.
     pub file: Sheet,
 }
 
 impl StorageCard {
     pub(super) fn of(storage: &StorageState, setup: &Setup) -> StorageCard {
         StorageCard {
+            role: if setup.workload.kind().is_scheduled() { "Receiver" } else { "Storage" },
             memory: storage.memory.and_then(memory),
-            rule: storage.rejection.map_or_else(|| Quiet.of(rule(setup.check)), rejection),
-            file: Sheet {
-                title: Quiet.of("shopping-list.txt"),
-                stamp: String::new(),
-                lines: storage.lines.clone(),
-                lost_lines: storage.lost_lines.clone(),
+            rule: match storage.rejection {
+                Some(rejected) => rejection(rejected),
+                None => Quiet.of(rule(setup)),
             },
+            file: Sheet::stored(storage, setup),
         }
     }
 }
@@ -43,8 +44,11 @@ fn memory(state: DecidingState) -> Option<Phrase> {
     }
 }
 
-fn rule(check: StorageCheck) -> &'static str {
-    match check {
+fn rule(setup: &Setup) -> &'static str {
+    let is_job = setup.workload.kind().is_scheduled();
+    match setup.check {
+        StorageCheck::IdempotencyKey if is_job => "takes one email for each job",
+        StorageCheck::Unchecked if is_job => "accepts every email",
         StorageCheck::Unchecked | StorageCheck::IdempotencyKey => "accepts every write",
         StorageCheck::Fencing { validates_with_service: false, .. } => "rejects a lower token",
         StorageCheck::Fencing { .. } => "asks the lock service about each token",
@@ -68,5 +72,6 @@ fn rejection(RejectedWrite { write, reason, .. }: RejectedWrite) -> Phrase {
         (RejectReason::TransactionAborted, _) => "its lock is gone".into(),
         (RejectReason::Duplicate, _) => "it is a duplicate".into(),
     };
-    Safe.of(format!("{}’s write rejected:\n{reason}", write.client))
+    let noun = if write.period.is_some() { "email" } else { "write" };
+    Safe.of(format!("{}’s {noun} rejected:\n{reason}", write.client))
 }

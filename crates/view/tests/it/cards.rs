@@ -5,10 +5,13 @@ use std::fmt::Write as _;
 
 use locksim_analysis::Run;
 use locksim_model::{ClientId, Time};
+use locksim_params::Params;
 use locksim_test_support::{
-    mixed_setups, query_string, resolve_query, restart_setups, sample, sweep,
+    mixed_setups, played_setups, query_string, resolve_query, restart_setups, sample, sweep,
 };
-use locksim_view::cards::{Cards, Emphasis, Flights, Phrase, ProcessState, Sheet, has_cards};
+use locksim_view::cards::{
+    Cards, Emphasis, Flights, Line, LineState, Phrase, ProcessState, Sheet, has_cards,
+};
 use locksim_view::diagram::live::{LivePause, can_pause, stand_in};
 use locksim_view::diagram::{
     ColorRole, DrawOptions, Keyframe, Layout, Playhead, Scene, Shape, axis, draw, palette::Shade,
@@ -19,17 +22,29 @@ use crate::support::menus::menu_runs;
 use crate::support::{story_of, verdict_of};
 
 fn runs() -> impl Iterator<Item = Run> {
-    let random =
-        sample(mixed_setups()).map(|params| params.resolve()).filter(|run| has_cards(run.setup()));
-    let random = random.take(sweep::input_count(3_000)).map(|run| Run::of(&run));
-    menu_runs().filter(|run| has_cards(run.setup())).chain(random)
+    let random = |repeats: bool, count| {
+        let all = sample(mixed_setups()).filter(move |params| params.workload.repeats() == repeats);
+        with_cards(all, count)
+    };
+    let menus = menu_runs().filter(|run| has_cards(run.setup()));
+    menus.chain(random(false, 3_000)).chain(random(true, 600))
+}
+
+fn with_cards(all: impl Iterator<Item = Params>, count: usize) -> impl Iterator<Item = Run> {
+    let all = all.map(|params| params.resolve()).filter(|run| has_cards(run.setup()));
+    all.take(sweep::input_count(count)).map(|run| Run::of(&run))
 }
 
 fn runs_with_restarts() -> impl Iterator<Item = Run> {
-    let all = sample(restart_setups()).map(|params| params.resolve());
-    all.filter(|run| has_cards(run.setup()))
-        .take(sweep::input_count(1_000))
-        .map(|run| Run::of(&run))
+    with_cards(sample(restart_setups()).filter(|params| !params.workload.repeats()), 1_000)
+}
+
+fn single_updates() -> impl Iterator<Item = Run> {
+    runs().filter(|run| !run.workload().repeats())
+}
+
+fn writers(sheet: &Sheet, state: LineState) -> Vec<ClientId> {
+    sheet.lines.iter().filter(|line| line.state == state).filter_map(|line| line.writer).collect()
 }
 
 fn cards_at(run: &Run, at: Time) -> Cards {
@@ -43,7 +58,7 @@ fn keyframes(run: &Run) -> Vec<Playhead> {
 
 #[test]
 fn file_has_the_lines_that_the_diagram_draws_at_the_playhead() {
-    for run in runs().chain(runs_with_restarts()).step_by(3) {
+    for run in single_updates().chain(runs_with_restarts()).step_by(3) {
         let diagram = draw(&run, &DrawOptions::new(1_080.0, Layout::Wide));
         let (lane, x) = (diagram.lanes.storage.data, |at| diagram.axis_left + diagram.axis.x(at));
         for at in
@@ -66,7 +81,7 @@ fn file_has_the_lines_that_the_diagram_draws_at_the_playhead() {
             };
             let drawn: Vec<ClientId> = run.setup().client_ids().filter(is_drawn).collect();
             assert_eq!(
-                cards_at(&run, at).storage.file.lines,
+                writers(&cards_at(&run, at).storage.file, LineState::Intact),
                 drawn,
                 "{} at {at}",
                 query_string(run.params())
@@ -82,7 +97,7 @@ fn diagram_cards_and_headline_name_the_same_lost_writes() {
         "scenario=custom&retry-work=on&lease=7&faults=pause:A:work~0.25:8,lose:storage-B:write";
     let crowded = crowded.chain([retried.into()]).map(|query| Run::of(&resolve_query(&query)));
     let (mut restored, mut labels) = (0, 0);
-    for run in runs().chain(crowded).filter(|run| run.last_lost_update().is_some()) {
+    for run in single_updates().chain(crowded).filter(|run| run.last_lost_update().is_some()) {
         let named_in = |text: &str| -> Option<Vec<ClientId>> {
             let (subject, _) = text.split_once(" lost")?;
             let names = run.setup().client_ids().filter(|id| {
@@ -91,8 +106,10 @@ fn diagram_cards_and_headline_name_the_same_lost_writes() {
             });
             Some(names.collect()).filter(|names: &Vec<ClientId>| !names.is_empty())
         };
-        let (lost, query) =
-            (cards_at(&run, Time::NEVER).storage.file.lost_lines, query_string(run.params()));
+        let (lost, query) = (
+            writers(&cards_at(&run, Time::NEVER).storage.file, LineState::Lost),
+            query_string(run.params()),
+        );
         assert_eq!(named_in(&verdict_of(&run).title).unwrap_or_default(), lost, "{query}");
         for (width, layout) in [(1_080.0, Layout::Wide), (358.0, Layout::Phone)] {
             for shape in draw(&run, &DrawOptions::new(width, layout)).shapes {
@@ -154,6 +171,17 @@ fn overflowing(cards: &Cards) -> Vec<String> {
             check(&quiet(&copy.stamp), column - 19.0 - title, 1);
         }
     }
+    let copies = clients.iter().filter_map(|client| Some((client.copy.as_ref()?, column - 19.0)));
+    for (sheet, room) in copies.chain([(&storage.file, 114.0)]) {
+        assert!(sheet.lines.len() <= clients.len(), "{sheet:?}");
+        for Line { writer, text, state } in &sheet.lines {
+            let suffix = if *state == LineState::Lost { " lost" } else { "" };
+            let emphasis =
+                if *state == LineState::Intact { Emphasis::Quiet } else { Emphasis::Alert };
+            let letter = if writer.is_some() { 18.0 } else { 0.0 };
+            check(&Phrase { text: format!("{text}{suffix}"), emphasis }, room - letter, 1);
+        }
+    }
     check(&storage.rule, 73.0, 4);
     storage.memory.iter().for_each(|memory| check(memory, 73.0, 3));
     found
@@ -173,7 +201,8 @@ fn texts_fit_and_no_card_gains_or_loses_a_line() {
     });
     let mut defects = BTreeMap::new();
     let jumps = jumps.map(|query| Run::of(&resolve_query(&query)));
-    for run in runs().chain(jumps).chain(runs_with_restarts()) {
+    let played = with_cards(sample(played_setups()), 600);
+    for run in runs().chain(jumps).chain(runs_with_restarts()).chain(played) {
         let (first, query) = (cards_at(&run, Time::ZERO), query_string(run.params()));
         for event in run.trace.events.iter().step_by(1 + run.trace.events.len() / 100) {
             let cards = cards_at(&run, event.at);
@@ -185,9 +214,15 @@ fn texts_fit_and_no_card_gains_or_loses_a_line() {
 }
 
 fn describe(Cards { lock, clients, storage }: &Cards) -> String {
-    let sheet = |Sheet { title, stamp, lines, lost_lines }: &Sheet| {
-        let lost = lost_lines.iter().map(|line| format!("{line} (lost)"));
-        let lines: Vec<String> = lines.iter().map(ToString::to_string).chain(lost).collect();
+    let sheet = |Sheet { title, stamp, lines }: &Sheet| {
+        let line = |Line { writer, text, state }: &Line| {
+            // The letter stands for an item of the shopping list.
+            let words = Some(text.clone()).filter(|text| text.contains(' '));
+            let lost = if *state == LineState::Lost { Some("(lost)".into()) } else { None };
+            let parts = [writer.map(|writer| writer.to_string()), words, lost];
+            Vec::from_iter(parts.into_iter().flatten()).join(" ")
+        };
+        let lines: Vec<String> = lines.iter().map(line).collect();
         format!("{} [{}] {stamp}", title.text, lines.join(", "))
     };
     let row = |name: &str, texts: &[&String]| {
@@ -227,6 +262,9 @@ fn cards_at_each_keyframe_match_their_snapshot() -> std::fmt::Result {
         "service=redlock&scenario=clock-jump",
         "service=redis&scenario=failover",
         "scenario=failover",
+        "workload=leader&scenario=partition&pause=8",
+        "service=redis&workload=cron&scenario=late&pause=2",
+        "service=redis&workload=cron&scenario=crash&lease=90",
     ] {
         let run = Run::of(&resolve_query(query));
         writeln!(text, "{query}")?;
@@ -258,6 +296,47 @@ fn final_cards_say_only_what_has_happened() {
         let text = describe(&cards_at(&Run::of(&resolve_query(query)), Time::NEVER));
         assert!(text.contains(words), "{query}:\n{text}");
     }
+}
+
+#[test]
+fn two_leaders_say_the_same_words() {
+    let run = Run::of(&resolve_query("workload=leader&scenario=custom&faults=pause:A:1:8"));
+    let cards = cards_at(&run, Time::from_micros(8_000_000));
+    let words = cards
+        .clients
+        .iter()
+        .map(|client| (client.headline.text.as_str(), client.headline.emphasis));
+    assert_eq!(
+        Vec::from_iter(words),
+        [("“I am the leader.”", Emphasis::Alert), ("“I am the leader.”", Emphasis::Strong)]
+    );
+}
+
+#[test]
+fn final_cards_of_leaders_and_jobs_show_what_the_outcome_counts() {
+    let (mut losses, mut duplicates, mut misses) = (0, 0, 0);
+    let played = with_cards(sample(played_setups()), 1_000);
+    for run in runs().chain(played).filter(|run| run.workload().repeats()) {
+        let file = cards_at(&run, Time::NEVER).storage.file;
+        let outcome = &run.trace.outcome;
+        let query = query_string(run.params());
+        let lost = writers(&file, LineState::Lost);
+        assert_eq!(lost, run.overwritten_clients(), "{query}");
+        assert!(file.lines.iter().all(|line| !line.text.starts_with("0 ")), "{query}");
+
+        let is_wrong = |line: &Line| line.state == LineState::Wrong;
+        let has_earlier_miss = run.jobs.iter().rev().skip(1).any(|job| job.is_missed);
+        if outcome.duplicates > 0 || has_earlier_miss {
+            assert!(file.lines.iter().any(is_wrong), "{query}");
+        }
+        losses += lost.len();
+        duplicates += usize::from(outcome.duplicates > 0);
+        misses += usize::from(has_earlier_miss);
+    }
+    assert!(
+        losses.min(duplicates).min(misses) > sweep::min_hits(40),
+        "{losses} {duplicates} {misses}"
+    );
 }
 
 /// Returns the movements of the flying copies, as in "A up".
@@ -324,7 +403,7 @@ fn caption_does_not_precede_its_result() {
     let many_expiries = resolve_query(
         "service=kubernetes&storage=fencing&check=on&retry-work=on&latency=1200.489&jitter=3627.217&seed=1759087044",
     );
-    for run in runs().chain([renews_last, many_expiries].iter().map(Run::of)) {
+    for run in single_updates().chain([renews_last, many_expiries].iter().map(Run::of)) {
         let (story, axis) = (story_of(&run), axis(&[&run], 1_080.0, Layout::Wide));
         assert_captions_follow_results(&run, story.keyframes.clone(), story.duration_ms, |ms| {
             story.playhead_at(ms, &axis)
