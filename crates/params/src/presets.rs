@@ -15,7 +15,7 @@ use crate::library::{LibraryId, LibrarySpec};
 pub enum UserChoice {
     /// A lock service, with its default workload.
     Service(ServiceKind),
-    /// A workload, with the scenario that demonstrates its typical failure.
+    /// A workload, with the scenario that demonstrates its typical failure, unless the scenario is custom.
     Workload(WorkloadKind),
     /// A client library with its service, or none.
     Library(Option<LibraryId>),
@@ -98,9 +98,11 @@ impl Preset {
         Preset { library: params.library().map(|library| library.id), service, workload, scenario }
     }
 
-    /// Returns the preset for a workload, with the scenario that demonstrates its typical failure.
+    /// Returns the preset for a workload, with the scenario that demonstrates its typical failure. The
+    /// user's own faults stay.
     fn with_workload(self, workload: WorkloadKind) -> Preset {
         let scenario = match workload {
+            _ if self.scenario == Scenario::Custom => Scenario::Custom,
             WorkloadKind::Update => Scenario::Pause,
             WorkloadKind::Cron => Scenario::SchedulerSkew,
             WorkloadKind::Leader => Scenario::Outage,
@@ -135,6 +137,8 @@ fn preset_after(params: &Params, choice: UserChoice) -> Preset {
             let LibrarySpec { service, workloads, .. } = *id.spec();
             if workloads.contains(&preset.workload) {
                 Preset { library, service, ..preset }
+            } else if preset.scenario == Scenario::Custom {
+                Preset { scenario: Scenario::Custom, ..Preset::of(&id.default_params()) }
             } else {
                 Preset::of(&id.default_params())
             }

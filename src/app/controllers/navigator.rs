@@ -7,6 +7,7 @@ use locksim_params::presets::UserChoice;
 use locksim_params::{Params, Query, ViewOptions};
 use locksim_view::diagram::{Placement, Story};
 use locksim_view::player::Input;
+use locksim_view::text::editor::removed_faults_notice;
 use locksim_view::text::service_name;
 
 use super::playback::Playback;
@@ -161,17 +162,21 @@ impl Navigator {
 
     /// Applies a value that the user selected, along with any presets that go with it.
     pub fn pick(self, change: Change, choice: UserChoice) {
-        let library = self.url.query_untracked().params.library();
+        let before = *self.url.query_untracked().run();
+        let library = before.params().library();
         self.edit(change, |params| self.url.apply_choice(params, choice));
 
-        let params = self.url.query_untracked().params;
+        let after = *self.url.query_untracked().run();
+        if let Some(notice) = removed_faults_notice(&before, &after) {
+            self.url.update_notices(|notices| notices.push(notice));
+        }
         let obstacle = match choice {
             UserChoice::Service(service) => service_name(service),
             UserChoice::Workload(_) => "this workload",
             UserChoice::Library(_) | UserChoice::Scenario(_) | UserChoice::Value(..) => return,
         };
         if let Some(library) = library
-            && params.library.is_none()
+            && after.params().library.is_none()
         {
             let notice = format!(
                 "{} is not for {obstacle}, so the clients now use no library.",

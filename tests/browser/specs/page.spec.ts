@@ -462,6 +462,20 @@ test("a crashed client comes back as a new process, whose downtime can be edited
   await expect(page).toHaveURL(/faults=crash:A:work~0\.25:4$/);
 });
 
+test("a new fault starts at the playhead", async ({ page }) => {
+  await open(page, "t=2.34");
+  await useTool(page, "Faults");
+  await page.getByRole("button", { name: "Add a fault" }).click();
+  await expect(page).toHaveURL(/faults=pause:A:work~0\.25:8,pause:B:2\.4:4$/);
+});
+
+test("faults stay with another service, and a notice names the one that cannot", async ({ page }) => {
+  await open(page, "service=redlock&scenario=custom&faults=crash:B:6,jump:redis3:1:9");
+  await page.getByRole("combobox", { name: "Lock service" }).selectOption("etcd");
+  await expect(page).toHaveURL(/faults=crash:B:6$/);
+  await expect(page.getByText(/^One fault is not possible with these settings, and is removed: .*redis.3/)).toBeVisible();
+});
+
 test("faults are shown as sentences with inline controls", async ({ page }) => {
   await open(page);
   await useTool(page, "Faults");

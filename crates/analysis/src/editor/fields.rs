@@ -2,7 +2,7 @@
 
 use locksim_model::event::Node;
 use locksim_model::{Anchor, ClientId, Duration, Extent, Fault, FaultKind, Start, Target, Time};
-use locksim_params::Resolved;
+use locksim_params::{Resolved, ranges};
 
 use super::fault_times::FaultTimes;
 
@@ -166,6 +166,15 @@ pub fn next_default_fault(times: &FaultTimes) -> Fault {
     let candidates = (6..).map(|second| pause(ClientId::B, second * 1_000, NEW_FAULT_DURATION));
     let is_new = |fault: &Fault| !times.faults().any(|other| other == fault);
     candidates.into_iter().find(is_new).unwrap_or(pause(ClientId::B, 6_000, NEW_FAULT_DURATION))
+}
+
+/// Returns the start of a fault that the user adds at a playhead. It is the next tenth of a second, so that
+/// it is short to write, and changes nothing that the user has seen.
+pub fn start_at_playhead(now: Time) -> Start {
+    let after = now.since(Time::ZERO) + Duration::from_micros(1);
+    Start::At(
+        (Time::ZERO + after.round_up(Duration::from_millis(100))).min(ranges::MAX_FAULT_START),
+    )
 }
 
 /// Returns the faults that can target a node.

@@ -2,7 +2,7 @@
 
 use locksim_model::activity::Activity;
 use locksim_model::{ServiceKind, WorkloadKind};
-use locksim_params::library::LibrarySpec;
+use locksim_params::library::{LibraryId, LibrarySpec};
 use locksim_params::presets::{ChoiceTracker, UserChoice};
 use locksim_params::{Params, Query, Scenario, schema};
 use locksim_test_support::{A, query_string, run_query};
@@ -84,5 +84,18 @@ fn each_library_can_be_chosen_and_brings_its_defaults() {
         let defaults = library.id.default_params();
         assert_eq!((params.library, params.lease), (defaults.library, defaults.lease), "{chosen}");
         assert!(library.workloads.contains(&params.workload), "{chosen}");
+    }
+}
+
+#[test]
+fn custom_faults_stay_with_any_workload_or_library() {
+    let before =
+        *locksim_test_support::resolve_query("scenario=custom&faults=pause:A:work:8,crash:B:6")
+            .params();
+    let workloads = WorkloadKind::ALL.iter().copied().map(UserChoice::Workload);
+    let libraries = LibraryId::ALL.iter().map(|id| UserChoice::Library(Some(*id)));
+    for choice in workloads.chain(libraries) {
+        let after = ChoiceTracker::default().apply(&before, choice).resolve();
+        assert_eq!(after.setup().faults, before.faults, "{choice:?}");
     }
 }

@@ -3,9 +3,10 @@
 use locksim_analysis::editor::{FaultFields, FaultTimes, available_faults};
 use locksim_model::event::Node;
 use locksim_model::{Anchor, ClientId, Extent, Fault, Setup, Time};
+use locksim_params::{Resolved, Scenario};
 
-use super::faults::{anchor_clause, fault_option_label};
-use super::phrases::format_duration;
+use super::faults::{anchor_clause, fault_clause, fault_option_label};
+use super::phrases::{format_duration, join_clauses};
 
 /// Returns the name of a fault's target, capitalized for the start of a sentence.
 pub fn target_name(target: Node, setup: &Setup) -> String {
@@ -44,4 +45,20 @@ pub fn amount_prefix(fault: &FaultFields) -> &'static str {
 pub fn click_hint(fault: &Fault, at: Time, setup: &Setup) -> String {
     let target = target_name(fault.target.affected_node(), setup);
     format!("{target} {} at {}", fault_option_label(fault), format_duration(at.since(Time::ZERO)))
+}
+
+/// Returns the notice on the user's own faults that a change of the settings has made impossible, if any.
+pub fn removed_faults_notice(before: &Resolved, after: &Resolved) -> Option<String> {
+    if [before, after].iter().any(|run| run.params().scenario != Scenario::Custom) {
+        return None;
+    }
+    let removed =
+        before.params().faults.iter().filter(|fault| !after.params().faults.contains(fault));
+    let clauses: Vec<String> = removed.map(|fault| fault_clause(fault, before.setup())).collect();
+    let subject = match clauses.len() {
+        0 => return None,
+        1 => "One fault is not possible with these settings, and is",
+        _ => "Some faults are not possible with these settings, and are",
+    };
+    Some(format!("{subject} removed: {}.", join_clauses(&clauses)))
 }

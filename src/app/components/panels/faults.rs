@@ -6,7 +6,7 @@ mod search;
 use leptos::prelude::*;
 use locksim_analysis::editor::{
     FaultEdit, FaultFields, FaultTimes, apply_edit, fault_fields, fault_targets,
-    next_default_fault, start_options,
+    next_default_fault, start_at_playhead, start_options,
 };
 use locksim_model::event::Node;
 use locksim_model::search::Bounds;
@@ -19,7 +19,7 @@ use search::Search;
 
 use crate::app::browser;
 use crate::app::components::field::Menu;
-use crate::app::context::{use_navigator, use_panels, use_player, use_run, use_url};
+use crate::app::context::{use_navigator, use_panels, use_player, use_run, use_timeline, use_url};
 use crate::app::controllers::navigator::Navigator;
 use crate::app::state::keyed::KeyedSignal;
 use crate::app::state::panels::Panel;
@@ -85,8 +85,14 @@ pub fn Faults(
     });
 
     // Stop playback, because faults can only be edited while the whole run is displayed.
+    let timeline = use_timeline();
+    let stopped_at = KeyedSignal::new(move || url.run());
     Effect::new(move || {
         if panels.is_open(Panel::Faults) {
+            match untrack(|| timeline.now()) {
+                Some(now) => stopped_at.set(now),
+                None => stopped_at.clear(),
+            }
             player.show_whole_run();
         }
     });
@@ -98,7 +104,9 @@ pub fn Faults(
     // Focus the new fault, because this button is disabled or hidden once no more faults can be
     // added.
     let add = move |_| {
-        editor.add(times.with_untracked(next_default_fault));
+        let fault = times.with_untracked(next_default_fault);
+        let playhead = untrack(|| timeline.now().or(stopped_at.get()));
+        editor.add(playhead.map_or(fault, |now| fault.with_start(start_at_playhead(now))));
         request_animation_frame(|| browser::focus(".faults li:nth-last-child(2) select"));
     };
     view! {
