@@ -97,7 +97,7 @@ test("leaders and jobs have cards, and four clients do not", async ({ page }) =>
   await openWithCards(page, "workload=leader&scenario=custom&faults=pause:A:1:8&t=8");
   await expect(page.locator(".client-card")).toContainText(["I am the leader.", "I am the leader."]);
   await openWithCards(page, "service=redis&workload=cron&scenario=late&pause=2&t=3");
-  await expect(file(page)).toHaveText(["B job 1: 2×"]);
+  await expect(file(page)).toHaveText(["job 1: twice"]);
   await open(page, "clients=4");
   await expect(toggle(page)).toHaveCount(0);
 });

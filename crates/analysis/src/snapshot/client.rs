@@ -95,7 +95,7 @@ pub enum UpdateResult {
     },
     /// Storage has rejected its write.
     Rejected,
-    /// It has given up, and no write of it has arrived.
+    /// It has given up before a write of it has arrived, or has stepped down as leader.
     Aborted(AbortReason),
     /// It has skipped its job for this reason.
     Skipped(SkipReason),
@@ -278,6 +278,9 @@ impl ClientState {
         let is_own = |client| client == self.id && event.generation == self.generation;
         // A delayed email can arrive during a later job.
         let is_current = |write: Write| is_own(write.client) && write.period == self.job;
+        let has_stepped_down =
+            run.workload().is_leader() && matches!(self.result, Some(UpdateResult::Aborted(_)));
+        let decides_result = |write: Write| is_current(write) && !has_stepped_down;
         match event.kind {
             EventKind::Granted { client, .. } | EventKind::StaleLockRestored { client }
                 if is_own(client) =>
@@ -290,11 +293,11 @@ impl ClientState {
             EventKind::WriteBlocked { client, .. } if client == self.id => {
                 self.storage_message = Some(DELAYED_WRITE)
             }
-            EventKind::WriteRejected { write, .. } if is_current(write) => {
+            EventKind::WriteRejected { write, .. } if decides_result(write) => {
                 self.result = Some(UpdateResult::Rejected);
                 self.storage_message = None;
             }
-            EventKind::WriteAccepted { write, .. } if is_current(write) => {
+            EventKind::WriteAccepted { write, .. } if decides_result(write) => {
                 let writes = &run.accepted_writes;
                 let accepted =
                     writes.get(writes.partition_point(|accepted| accepted.event < index));

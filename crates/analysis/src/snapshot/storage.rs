@@ -32,27 +32,13 @@ impl WriteCounts {
     }
 
     /// Counts the writes on which `version` of the file builds, including the one that made it.
-    pub fn in_version(run: &Run, mut version: Version) -> WriteCounts {
+    pub(super) fn in_version(run: &Run, mut version: Version) -> WriteCounts {
         let mut counts = WriteCounts::default();
         for accepted in run.accepted_writes.iter().rev() {
             if accepted.version == version {
                 counts.add(accepted.write.client);
                 version = accepted.write.base_version;
             }
-        }
-        counts
-    }
-
-    /// Counts those of `writes` that a later one has replaced without having read them.
-    fn overwritten(writes: &[AcceptedWrite]) -> WriteCounts {
-        let mut counts = WriteCounts::default();
-        let mut oldest_base: Option<Version> = None;
-        for AcceptedWrite { write, version, .. } in writes.iter().rev() {
-            if oldest_base.is_some_and(|base| base < *version) {
-                counts.add(write.client);
-            }
-            oldest_base =
-                Some(oldest_base.map_or(write.base_version, |base| base.min(write.base_version)));
         }
         counts
     }
@@ -76,8 +62,8 @@ pub struct StorageState {
     pub lost_lines: Vec<ClientId>,
     /// The writes that the file contains.
     pub writes: WriteCounts,
-    /// The writes that have been overwritten.
-    pub lost_writes: WriteCounts,
+    /// All accepted writes, including those that the file no longer contains.
+    pub accepted: WriteCounts,
     /// The occurrences of a scheduled job that have been due, in order.
     pub jobs: Vec<JobState>,
     /// The highest token or the version, if storage compares writes with one.
@@ -93,6 +79,10 @@ impl StorageState {
         // An email changes no file.
         let updates = if run.workload().is_scheduled() { &[] } else { accepted };
         let latest = updates.last();
+        let mut counts = WriteCounts::default();
+        for update in updates {
+            counts.add(update.write.client);
+        }
 
         let due = &run.jobs[..run.jobs.partition_point(|job| job.due <= at)];
         let is_outdated = |rejected: &RejectedWrite| {
@@ -108,7 +98,7 @@ impl StorageState {
             writes: latest
                 .map(|latest| WriteCounts::in_version(run, latest.version))
                 .unwrap_or_default(),
-            lost_writes: WriteCounts::overwritten(updates),
+            accepted: counts,
             jobs: jobs(due, accepted),
             memory: memory.map(|memory| memory.state),
             rejection: (run.rejected_writes.iter().copied())

@@ -6,7 +6,8 @@
 use std::ops::Range;
 
 use locksim_analysis::Run;
-use locksim_analysis::snapshot::{Snapshot, WriteCounts};
+use locksim_analysis::run::StorageRead;
+use locksim_analysis::snapshot::Snapshot;
 use locksim_model::causes::SentWrite;
 use locksim_model::{ClientId, Time};
 
@@ -72,43 +73,53 @@ impl Flights {
     /// playback time of an instant in milliseconds, or infinity if playback stops before it.
     pub fn new(run: &Run, reach: &dyn Fn(Time) -> f64) -> Flights {
         let mut flights = Flights::default();
-        for read in &run.reads {
-            let acquired_at = run.attempt_at(read.client, read.received_at).acquired_at;
-            // A copy cannot leave before the file has its lines.
-            let writes = &run.accepted_writes;
-            let written =
-                writes[..writes.partition_point(|write| write.at <= read.served_at)].last();
-            let earliest =
-                reach(acquired_at.max(written.map(|write| write.at)).unwrap_or_default());
-            let landing = reach(read.received_at);
-            let playback_ms = earliest.max(landing - FLIGHT_MS)..landing;
-            if is_visible(&playback_ms) {
-                let version = written.map(|write| write.version).unwrap_or_default();
-                let counts = WriteCounts::in_version(run, version);
-                let sheet = Sheet::read(read.client, &read.authors, counts, run.workload());
-                let start = FlyingCopy { client: read.client, sheet, pose: Pose::FILE };
-                flights.0.push(Flight { playback_ms, start, end: Pose::CLIENT });
+        if run.workload().repeats() {
+            // Playback passes over routine writes, and a run can have thousands of them.
+            let first = run.accepted_writes.first().map(|accepted| accepted.sent);
+            let violating = run.first_violating_write().map(|accepted| accepted.sent);
+            let rejected = run.rejected_writes.first().map(|rejected| rejected.sent);
+            let slow = run.trace.causes.writes.iter().copied().find(SentWrite::is_slow);
+            let notable = [first, violating, rejected, slow];
+            for write in
+                run.trace.causes.writes.iter().filter(|write| notable.contains(&Some(**write)))
+            {
+                flights.add_write(run, write, reach);
+            }
+        } else {
+            for read in &run.reads {
+                flights.add_read(run, read, reach);
+            }
+            for write in &run.trace.causes.writes {
+                flights.add_write(run, write, reach);
             }
         }
-        for write in &run.trace.causes.writes {
-            flights.add_write(run, write, reach);
-        }
         flights
+            .0
+            .retain(|flight| flight.playback_ms.end - flight.playback_ms.start >= MIN_FLIGHT_MS);
+        flights
+    }
+
+    fn add_read(&mut self, run: &Run, read: &StorageRead, reach: &dyn Fn(Time) -> f64) {
+        let acquired_at = run.attempt_at(read.client, read.received_at).acquired_at;
+        // A copy cannot leave before the file has its lines.
+        let written = run.accepted_writes.iter().rfind(|write| write.at <= read.served_at);
+        let earliest = reach(acquired_at.max(written.map(|write| write.at)).unwrap_or_default());
+        let landing = reach(read.received_at);
+        let sheet = Sheet::read(read.client, &read.authors);
+        let start = FlyingCopy { client: read.client, sheet, pose: Pose::FILE };
+        let playback_ms = earliest.max(landing - FLIGHT_MS)..landing;
+        self.0.push(Flight { playback_ms, start, end: Pose::CLIENT });
     }
 
     fn add_write(&mut self, run: &Run, write: &SentWrite, reach: &dyn Fn(Time) -> f64) {
         let client = run.attempt_of(write.event).id;
         let sent_at = run.trace.events[write.event].at;
+        let state = &Snapshot::of(run, sent_at).clients[client.index()];
+        let Some(sheet) = Sheet::held_by(state, run.workload()) else { return };
+
         let mut fly = |playback_ms, pose, end| {
-            // A snapshot is too slow to take for each of a leader's many writes.
-            if is_visible(&playback_ms)
-                && let Some(sheet) = Sheet::held_by(
-                    &Snapshot::of(run, sent_at).clients[client.index()],
-                    run.workload(),
-                )
-            {
-                self.0.push(Flight { playback_ms, start: FlyingCopy { client, sheet, pose }, end });
-            }
+            let start = FlyingCopy { client, sheet: sheet.clone(), pose };
+            self.0.push(Flight { playback_ms, start, end });
         };
         let departure = reach(sent_at);
         let Some(arrival) = write.arrival else {
@@ -124,8 +135,7 @@ impl Flights {
         } else {
             fly(departure..landing, Pose::CLIENT, target);
         }
-        // Playback passes repetitions at once, and all of their bounces would pile up.
-        if is_rejected && (!run.workload().repeats() || is_visible(&(departure..landing))) {
+        if is_rejected {
             fly(landing..landing + FLIGHT_MS, target, Pose::CLIENT);
         }
     }
@@ -145,8 +155,4 @@ impl Flights {
         };
         current.map(advance).collect()
     }
-}
-
-fn is_visible(playback_ms: &Range<f64>) -> bool {
-    playback_ms.end - playback_ms.start >= MIN_FLIGHT_MS
 }

@@ -1,15 +1,15 @@
 //! The file, its copies and the emails, as the cards show them.
 
-use locksim_analysis::snapshot::{
-    ClientState, JobState, Stamp, StorageState, UpdateResult, WriteCounts,
-};
+use std::ops::RangeInclusive;
+
+use locksim_analysis::snapshot::{ClientState, JobState, Stamp, StorageState, UpdateResult};
 use locksim_model::{ClientId, Setup, WorkloadKind};
 
 use super::Emphasis::{Alert, Quiet};
 use super::Phrase;
 
-/// The largest number of writes that a line has room to state.
-const MAX_COUNT: usize = 99;
+/// The largest number of writes for which a line has room beside the number of lost ones.
+const MAX_TOTAL: usize = 99;
 
 /// The file, a copy of it, an email or the inbox. It has at most one line for each client.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -25,7 +25,7 @@ pub struct Sheet {
 /// One line of a [`Sheet`].
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Line {
-    /// Its writer, or `None` for a job without an email.
+    /// Its writer, or `None` for a job that does not have exactly one email.
     pub writer: Option<ClientId>,
     /// What it says.
     pub text: String,
@@ -40,36 +40,30 @@ pub enum LineState {
     Intact,
     /// It has been overwritten.
     Lost,
-    /// It stands for a job with no email, or with several.
+    /// It says that some writes are lost, or that a job has several emails.
     Wrong,
 }
 
 impl Sheet {
     /// Returns what storage contains.
     pub(super) fn stored(storage: &StorageState, setup: &Setup) -> Sheet {
-        let workload = setup.workload.kind();
-        let (title, lines) = match workload {
-            WorkloadKind::Update => ("shopping-list.txt", file_lines(storage, workload)),
-            WorkloadKind::Leader => ("shared file", file_lines(storage, workload)),
+        let (title, lines) = match setup.workload.kind() {
+            WorkloadKind::Update => ("shopping-list.txt", list_lines(storage)),
+            WorkloadKind::Leader => (
+                "shared file",
+                setup.client_ids().filter_map(|id| leader_line(id, storage)).collect(),
+            ),
             WorkloadKind::Cron => ("inbox", inbox_lines(&storage.jobs, setup.client_ids().count())),
         };
         Sheet { title: Quiet.of(title), stamp: String::new(), lines }
     }
 
-    /// Returns the copy that `reader` receives, which has the `lines` with these `writes`.
-    pub(super) fn read(
-        reader: ClientId,
-        lines: &[ClientId],
-        writes: WriteCounts,
-        workload: WorkloadKind,
-    ) -> Sheet {
+    /// Returns the copy of the shopping list that `reader` receives, which has the lines of `writers`.
+    pub(super) fn read(reader: ClientId, writers: &[ClientId]) -> Sheet {
         Sheet {
             title: Quiet.of(format!("{reader}’s copy")),
             stamp: String::new(),
-            lines: lines
-                .iter()
-                .map(|&writer| line(writer, writes, LineState::Intact, workload))
-                .collect(),
+            lines: writers.iter().map(|&writer| list_item(writer, LineState::Intact)).collect(),
         }
     }
 
@@ -100,52 +94,74 @@ impl Sheet {
         }
 
         let copy = client.copy.as_ref()?;
-        let sheet = Sheet { stamp, ..Sheet::read(client.id, &copy.lines, copy.writes, workload) };
-        Some(if copy.is_stale { Sheet { title: Alert.of("old copy"), ..sheet } } else { sheet })
+        let mut sheet = Sheet { stamp, ..Sheet::read(client.id, &copy.lines) };
+        if copy.is_stale {
+            sheet.title = Alert.of("old copy");
+        }
+        if workload.is_leader() {
+            let line = |&writer: &ClientId| {
+                // A copy is narrower than the file.
+                let count = copy.writes.of(writer);
+                let text = if count < 10 { count_writes(count) } else { count.to_string() };
+                Line { writer: Some(writer), text, state: LineState::Intact }
+            };
+            sheet.lines = copy.lines.iter().map(line).collect();
+        }
+        Some(sheet)
     }
 }
 
-/// Returns a client's item on the shopping list or, for a leader, the number of its `writes`.
-fn line(writer: ClientId, writes: WriteCounts, state: LineState, workload: WorkloadKind) -> Line {
-    let text = match writes.of(writer) {
-        _ if !workload.is_leader() => {
-            ["apples", "bread", "cheese", "dates", "eggs"][writer.index()].into()
-        }
-        1 => "1 write".into(),
-        count @ ..=MAX_COUNT => format!("{count} writes"),
-        _ => "many".into(),
-    };
+fn list_item(writer: ClientId, state: LineState) -> Line {
+    let text = ["apples", "bread", "cheese", "dates", "eggs"][writer.index()].into();
     Line { writer: Some(writer), text, state }
 }
 
-/// Returns the lines of the file, and then the lost ones. A leader's lost writes take the place of the rest.
-fn file_lines(storage: &StorageState, workload: WorkloadKind) -> Vec<Line> {
-    let intact = storage.lines.iter().filter(|writer| !storage.lost_lines.contains(writer));
-    let intact = intact.map(|&writer| line(writer, storage.writes, LineState::Intact, workload));
-    let lost = storage.lost_lines.iter();
-    intact
-        .chain(lost.map(|&writer| line(writer, storage.lost_writes, LineState::Lost, workload)))
-        .collect()
+fn count_writes(count: usize) -> String {
+    if count == 1 { "1 write".into() } else { format!("{count} writes") }
 }
 
-/// Returns up to `room` lines: the latest job, and before it those that went wrong, or else the previous ones.
+/// Returns the items of the shopping list, and then the lost ones.
+fn list_lines(storage: &StorageState) -> Vec<Line> {
+    let intact = storage.lines.iter().map(|&writer| list_item(writer, LineState::Intact));
+    let lost = storage.lost_lines.iter().map(|&writer| list_item(writer, LineState::Lost));
+    intact.chain(lost).collect()
+}
+
+/// Returns how often a leader has written, and how many of those writes the file lacks.
+fn leader_line(writer: ClientId, storage: &StorageState) -> Option<Line> {
+    let total = storage.accepted.of(writer);
+    let lost = total - storage.writes.of(writer);
+    let (text, state) = match (total, lost) {
+        (0, _) => return None,
+        (_, 0) => (count_writes(total), LineState::Intact),
+        (..=MAX_TOTAL, _) => (format!("{lost} of {total} lost"), LineState::Wrong),
+        _ => (format!("{lost} lost"), LineState::Wrong),
+    };
+    Some(Line { writer: Some(writer), text, state })
+}
+
+/// Returns up to `room` lines: the latest job, and before it those with several emails, then those with
+/// none, and then the previous ones. A job without an email may still get one, so only a repeat is wrong.
 fn inbox_lines(jobs: &[JobState], room: usize) -> Vec<Line> {
     let Some((latest, earlier)) = jobs.split_last() else { return Vec::new() };
-    let is_wrong = |job: &&JobState| job.senders.len() != 1;
-    let wrong = earlier.iter().rev().filter(is_wrong);
-    let others = earlier.iter().rev().filter(|job| !is_wrong(job));
-    let chosen: Vec<&JobState> = wrong.chain(others).take(room - 1).collect();
+    let with_emails = |counts: RangeInclusive<usize>| {
+        earlier.iter().rev().filter(move |job| counts.contains(&job.senders.len()))
+    };
+    let by_rank = [2..=usize::MAX, 0..=0, 1..=1].into_iter().flat_map(with_emails);
+    let chosen: Vec<&JobState> = by_rank.take(room - 1).collect();
 
     let is_shown = |job: &&JobState| chosen.iter().any(|other| other.period == job.period);
-    let line = |job: &JobState| {
-        let period = job.period;
-        let (text, state) = match job.senders.len() {
-            0 if period == latest.period => (format!("job {period}: due"), LineState::Intact),
-            0 => (format!("job {period}: none"), LineState::Wrong),
-            1 => (format!("job {period}"), LineState::Intact),
-            count => (format!("job {period}: {count}×"), LineState::Wrong),
+    let line = |JobState { period, senders }: &JobState| {
+        let (writer, text, state) = match senders[..] {
+            [] if *period == latest.period => {
+                (None, format!("job {period}: due"), LineState::Intact)
+            }
+            [] => (None, format!("job {period}: none"), LineState::Intact),
+            [sender] => (Some(sender), format!("job {period}"), LineState::Intact),
+            [_, _] => (None, format!("job {period}: twice"), LineState::Wrong),
+            [..] => (None, format!("job {period}: {} times", senders.len()), LineState::Wrong),
         };
-        Line { writer: job.senders.last().copied(), text, state }
+        Line { writer, text, state }
     };
     earlier.iter().filter(is_shown).chain([latest]).map(line).collect()
 }

@@ -1,5 +1,6 @@
 //! Tests of the state view's words, their fit, and its flights.
 
+use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
@@ -314,29 +315,36 @@ fn two_leaders_say_the_same_words() {
 
 #[test]
 fn final_cards_of_leaders_and_jobs_show_what_the_outcome_counts() {
-    let (mut losses, mut duplicates, mut misses) = (0, 0, 0);
+    let (mut losses, mut duplicates) = (0, 0);
     let played = with_cards(sample(played_setups()), 1_000);
     for run in runs().chain(played).filter(|run| run.workload().repeats()) {
         let file = cards_at(&run, Time::NEVER).storage.file;
         let outcome = &run.trace.outcome;
         let query = query_string(run.params());
-        let lost = writers(&file, LineState::Lost);
-        assert_eq!(lost, run.overwritten_clients(), "{query}");
-        assert!(file.lines.iter().all(|line| !line.text.starts_with("0 ")), "{query}");
-
-        let is_wrong = |line: &Line| line.state == LineState::Wrong;
-        let has_earlier_miss = run.jobs.iter().rev().skip(1).any(|job| job.is_missed);
-        if outcome.duplicates > 0 || has_earlier_miss {
-            assert!(file.lines.iter().any(is_wrong), "{query}");
-        }
-        losses += lost.len();
+        let is_wrong = file.lines.iter().any(|line| line.state == LineState::Wrong);
+        assert_eq!(is_wrong, outcome.lost_updates + outcome.duplicates > 0, "{query}");
+        let overwritten = run.overwritten_clients();
+        let losers = writers(&file, LineState::Wrong);
+        assert!(losers.iter().all(|client| overwritten.contains(client)), "{query}");
+        losses += losers.len();
         duplicates += usize::from(outcome.duplicates > 0);
-        misses += usize::from(has_earlier_miss);
     }
     assert!(
-        losses.min(duplicates).min(misses) > sweep::min_hits(40),
-        "{losses} {duplicates} {misses}"
+        losses.min(duplicates) > sweep::min_hits(40),
+        "{losses} losses, {duplicates} duplicates"
     );
+}
+
+#[test]
+fn long_run_of_a_leader_has_only_a_few_flights() {
+    let run = Run::of(&resolve_query("workload=leader&lease=10m&pause=20m"));
+    assert!(run.accepted_writes.len() > 100);
+    let lookups = Cell::new(0);
+    Flights::new(&run, &|_| {
+        lookups.set(lookups.get() + 1);
+        0.0
+    });
+    assert!((2..=8).contains(&lookups.get()), "{lookups:?}");
 }
 
 /// Returns the movements of the flying copies, as in "A up".
