@@ -473,7 +473,9 @@ test("faults stay with another service, and a notice names the one that cannot",
   await open(page, "service=redlock&scenario=custom&faults=crash:B:6,jump:redis3:1:9");
   await page.getByRole("combobox", { name: "Lock service" }).selectOption("etcd");
   await expect(page).toHaveURL(/faults=crash:B:6$/);
-  await expect(page.getByText(/^One fault is not possible with these settings, and is removed: .*redis.3/)).toBeVisible();
+  await expect(
+    page.getByText(/^One fault is not possible with these settings, and is removed: .*redis.3/),
+  ).toBeVisible();
 });
 
 test("faults are shown as sentences with inline controls", async ({ page }) => {
