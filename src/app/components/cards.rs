@@ -72,7 +72,7 @@ fn LockService(cards: Memo<Cards>) -> impl IntoView {
     };
     view! {
         <div class="card lock-card">
-            <div class="card-title">{title(Participant::Service, "Lock service")}{move || phrase(service.get())}</div>
+            <div class="card-title">{title(Participant::Service, "Lock service".into())}{move || phrase(service.get())}</div>
             <ol class="tiles" aria-label="Servers">{move || tiles.get().into_iter().map(tile).collect_view()}</ol>
             <LeaseMeter meter=Memo::new(move |_| cards.read().lock.meter.clone()) />
         </div>
@@ -211,9 +211,9 @@ fn name_of(participant: Participant) -> impl Fn() -> Option<String> + Copy + Sen
 }
 
 /// The title of a card, which is the author's name or else the `role`.
-fn title(participant: Participant, role: &'static str) -> impl IntoView {
+fn title(participant: Participant, role: String) -> impl IntoView {
     let name = name_of(participant);
-    view! { <h2 class=move || name().map(|_| "named")><bdi>{move || name().unwrap_or(role.into())}</bdi></h2> }
+    view! { <h2 class=move || name().map(|_| "named")><bdi>{move || name().unwrap_or_else(|| role.clone())}</bdi></h2> }
 }
 
 fn connection(Connection { state, label }: Connection) -> impl IntoView {

@@ -171,10 +171,8 @@ pub fn next_default_fault(times: &FaultTimes) -> Fault {
 /// Returns the start of a fault that the user adds at a playhead. It is the next tenth of a second, so that
 /// it is short to write, and changes nothing that the user has seen.
 pub fn start_at_playhead(now: Time) -> Start {
-    let after = now.since(Time::ZERO) + Duration::from_micros(1);
-    Start::At(
-        (Time::ZERO + after.round_up(Duration::from_millis(100))).min(ranges::MAX_FAULT_START),
-    )
+    let next = (now + Duration::from_micros(1)).round_up(Duration::from_millis(100));
+    Start::At(next.min(ranges::MAX_FAULT_START))
 }
 
 /// Returns the faults that can target a node.

@@ -61,7 +61,7 @@ impl Sheet {
     /// Returns the copy of the shopping list that `reader` receives, which has the lines of `writers`.
     pub(super) fn read(reader: ClientId, writers: &[ClientId]) -> Sheet {
         Sheet {
-            title: Quiet.of(format!("{reader}’s copy")),
+            title: copy_title(reader),
             stamp: String::new(),
             lines: writers.iter().map(|&writer| list_item(writer, LineState::Intact)).collect(),
         }
@@ -94,21 +94,22 @@ impl Sheet {
         }
 
         let copy = client.copy.as_ref()?;
-        let mut sheet = Sheet { stamp, ..Sheet::read(client.id, &copy.lines) };
-        if copy.is_stale {
-            sheet.title = Alert.of("old copy");
-        }
-        if workload.is_leader() {
-            let line = |&writer: &ClientId| {
-                // A copy is narrower than the file.
-                let count = copy.writes.of(writer);
-                let text = if count < 10 { count_writes(count) } else { count.to_string() };
-                Line { writer: Some(writer), text, state: LineState::Intact }
-            };
-            sheet.lines = copy.lines.iter().map(line).collect();
-        }
-        Some(sheet)
+        let line = |&writer: &ClientId| {
+            if !workload.is_leader() {
+                return list_item(writer, LineState::Intact);
+            }
+            // A copy is narrower than the file.
+            let count = copy.writes.of(writer);
+            let text = if count < 10 { count_writes(count) } else { count.to_string() };
+            Line { writer: Some(writer), text, state: LineState::Intact }
+        };
+        let title = if copy.is_stale { Alert.of("old copy") } else { copy_title(client.id) };
+        Some(Sheet { title, stamp, lines: copy.lines.iter().map(line).collect() })
     }
+}
+
+fn copy_title(owner: ClientId) -> Phrase {
+    Quiet.of(format!("{owner}’s copy"))
 }
 
 fn list_item(writer: ClientId, state: LineState) -> Line {

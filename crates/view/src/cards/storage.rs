@@ -7,12 +7,13 @@ use locksim_model::{Setup, StorageCheck};
 
 use super::Emphasis::{Quiet, Safe, Strong};
 use super::{Phrase, Sheet};
+use crate::text::{capitalize, receiver_name};
 
 /// The card of storage.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct StorageCard {
     /// Its role, which is its title unless the author names it.
-    pub role: &'static str,
+    pub role: String,
     /// The highest token or the version, if storage remembers one.
     pub memory: Option<Phrase>,
     /// Which writes storage rejects, or why it has rejected one. It wraps to at most four lines.
@@ -24,7 +25,7 @@ pub struct StorageCard {
 impl StorageCard {
     pub(super) fn of(storage: &StorageState, setup: &Setup) -> StorageCard {
         StorageCard {
-            role: if setup.workload.kind().is_scheduled() { "Receiver" } else { "Storage" },
+            role: capitalize(receiver_name(setup.workload.kind())),
             memory: storage.memory.and_then(memory),
             rule: match storage.rejection {
                 Some(rejected) => rejection(rejected),

@@ -107,10 +107,8 @@ fn diagram_cards_and_headline_name_the_same_lost_writes() {
             });
             Some(names.collect()).filter(|names: &Vec<ClientId>| !names.is_empty())
         };
-        let (lost, query) = (
-            writers(&cards_at(&run, Time::NEVER).storage.file, LineState::Lost),
-            query_string(run.params()),
-        );
+        let lost = writers(&cards_at(&run, Time::NEVER).storage.file, LineState::Lost);
+        let query = query_string(run.params());
         assert_eq!(named_in(&verdict_of(&run).title).unwrap_or_default(), lost, "{query}");
         for (width, layout) in [(1_080.0, Layout::Wide), (358.0, Layout::Phone)] {
             for shape in draw(&run, &DrawOptions::new(width, layout)).shapes {
