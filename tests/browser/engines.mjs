@@ -38,6 +38,8 @@ const engines = {
   },
   webkit: {
     driver: "WebKitWebDriver",
+    // On a busy x86-64 machine, the in-place interpreter of WebKitGTK 2.50 now and then crashes the page.
+    env: { JSC_useWasmIPInt: "false" },
     capabilities: () => ({
       browserName: "MiniBrowser",
       "webkitgtk:browserOptions": {
@@ -56,8 +58,8 @@ after(() => site.close());
 let port = 4_450;
 for (const name of (process.env.ENGINES ?? "firefox,webkit").split(",")) {
   describe(name, () => {
-    const { driver, capabilities } = engines[name];
-    const server = spawn(driver, [`--port=${++port}`], { stdio: "ignore", env: { ...process.env, FONTCONFIG_FILE } });
+    const { driver, capabilities, env } = engines[name];
+    const server = spawn(driver, [`--port=${++port}`], { stdio: "ignore", env: { ...process.env, ...env, FONTCONFIG_FILE } });
     const url = `http://127.0.0.1:${port}`;
     let page;
 
@@ -68,8 +70,11 @@ for (const name of (process.env.ENGINES ?? "firefox,webkit").split(",")) {
       await page.manage().window().setRect({ width: 1_200, height: 900 });
     });
     after(async () => {
-      await page?.quit();
-      server.kill();
+      try {
+        await page?.quit();
+      } finally {
+        server.kill();
+      }
     });
 
     const find = (selector) => page.wait(until.elementLocated(By.css(selector)), 20_000);
