@@ -148,6 +148,15 @@ for (const name of (process.env.ENGINES ?? "firefox,webkit").split(",")) {
       assert.match(await page.getCurrentUrl(), /pause=9$/);
     });
 
+    test("the reader crashes A, and takes that back", async () => {
+      await open("?scenario=custom&work=3");
+      await (await find(".cards .machine[data-id='Client A']")).click();
+      await (await find(".selection .action:nth-child(2)")).click();
+      await expectText("[data-id=opposite]", "Restart A");
+      await (await find("[data-id=undo]")).click();
+      await expectText(".cap", "Tap a machine");
+    });
+
     test("the next button prevents the lost update", async () => {
       await open("?pause=9");
       await expectText(".alternative", "Protect B’s write");

@@ -13,6 +13,7 @@
 //! | [`failure_map`] | the outcome of every pause, at each place in the client's code |
 //! | [`data_loss_ranges`] | the fault durations that cause a lost update |
 //! | [`bounds`] | what else than the simulated faults restricts a limit |
+//! | [`live`] | the run that follows from what the reader does while the clock runs |
 //! | [`table`] | the outcome of every service in every scenario |
 //! | [`comparison`] | the point at which two runs diverge |
 
@@ -25,6 +26,7 @@ pub mod diagnosis;
 pub mod editor;
 pub mod explanation;
 pub mod failure_map;
+pub mod live;
 mod loss_ranges;
 pub mod quiz;
 mod repetition;

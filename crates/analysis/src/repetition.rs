@@ -1,6 +1,7 @@
 //! Detects repeated events so that the step log and the animation describe them only once.
 
 use std::mem::{Discriminant, discriminant};
+use std::ops::Range;
 
 use locksim_model::causes::FaultId;
 use locksim_model::engine::OutcomeTracker;
@@ -139,6 +140,12 @@ impl RepetitionIndex {
     /// Returns the repetition that starts at an event, if any.
     pub fn repetition_starting_at(&self, event: usize) -> Option<Repetition> {
         self.repetitions.get(event).copied().flatten()
+    }
+
+    /// Makes these events need their own description.
+    pub fn unfold(&mut self, events: Range<usize>) {
+        self.is_repeat[events.clone()].fill(false);
+        self.repetitions[events].fill(None);
     }
 
     fn find_repeated_periods(&mut self, trace: &Trace) {

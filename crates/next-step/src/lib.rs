@@ -76,23 +76,32 @@ pub fn next_step(run: &Run) -> NextStep {
     }
 }
 
+/// Returns whether `run` is the point on the main page's path at which both writes are safe.
+pub fn completes_fencing(run: &Run) -> bool {
+    is_fenced_pause(run) && has_all_lines(run)
+}
+
+fn is_fenced_pause(run: &Run) -> bool {
+    run.params().scenario == Scenario::Pause
+        && run.params().storage == StorageCheckKind::Fencing
+        && !run.is_recurring()
+        && run.trace.outcome.class() == OutcomeClass::Protected
+}
+
+fn has_all_lines(run: &Run) -> bool {
+    let last = run.accepted_writes.last();
+    run.overwritten_clients().is_empty()
+        && last.is_some_and(|last| last.authors.len() == run.first_attempts.len())
+}
+
 /// Returns how the main page goes on once fencing has rejected the write of a paused client: to a
 /// retry that completes the file, and from there to a lock without tokens.
 fn step_after_fencing(run: &Run) -> Option<NextStep> {
-    let params = run.params();
-    let is_fenced_pause = params.scenario == Scenario::Pause
-        && params.storage == StorageCheckKind::Fencing
-        && !run.is_recurring()
-        && run.trace.outcome.class() == OutcomeClass::Protected;
-    if !is_fenced_pause {
+    if !is_fenced_pause(run) {
         return None;
     }
 
-    let has_all_lines = |run: &Run| {
-        let last = run.accepted_writes.last();
-        run.overwritten_clients().is_empty()
-            && last.is_some_and(|last| last.authors.len() == run.first_attempts.len())
-    };
+    let params = run.params();
     if let Some(retry) = try_simulate(Params { retry_work: true, ..*params })
         && !has_all_lines(run)
         && has_all_lines(&retry)

@@ -21,6 +21,8 @@ pub enum Progress {
     Played,
     /// Only what client A observes is shown.
     ClientView,
+    /// The reader plays a run, which has its own buttons.
+    Acting,
     /// A question awaits its answer.
     Question,
 }
@@ -44,6 +46,8 @@ pub enum Action {
     Reveal,
     /// Does what the run's [`FollowUp`](super::FollowUp) suggests.
     FollowUp,
+    /// Starts a run in which the reader adds the faults.
+    BreakThings,
     /// Takes the follow-up's [detour](super::FollowUp::detour).
     Detour,
 }
@@ -59,6 +63,7 @@ impl Action {
             Action::Next => ("Next ›", ""),
             Action::Skip => ("Skip to the end", ""),
             Action::Reveal => ("Show what really happened", ""),
+            Action::BreakThings => ("Break things yourself", ""),
             Action::FollowUp | Action::Detour => return None,
         };
         Some(ButtonLabel::new(title, subtitle))
@@ -85,9 +90,11 @@ impl Offer {
             Progress::ClockStopped => &[Action::Resume],
             Progress::Playing | Progress::Waiting => &[Action::Next, Action::Skip],
             Progress::ResumedEarly => &[Action::PauseLonger, Action::FollowUp],
-            Progress::Played => &[Action::FollowUp, Action::Detour, Action::Pause],
+            Progress::Played => {
+                &[Action::FollowUp, Action::BreakThings, Action::Detour, Action::Pause]
+            }
             Progress::ClientView => &[Action::Reveal],
-            Progress::Question => &[],
+            Progress::Acting | Progress::Question => &[],
         };
         let mut available = ranking.iter().copied().filter(|&action| is_available(action));
         let main = available.next();
@@ -102,7 +109,7 @@ mod tests {
     use super::*;
 
     fn offer(progress: Progress) -> Offer {
-        Offer::at(progress, |action| action != Action::Detour)
+        Offer::at(progress, |action| ![Action::Detour, Action::BreakThings].contains(&action))
     }
 
     #[test]
@@ -138,7 +145,8 @@ mod tests {
 
     #[test]
     fn detour_takes_the_link_of_a_played_run() {
-        assert_eq!(Offer::at(Progress::Played, |_| true).alternative, Some(Action::Detour));
+        let offer = Offer::at(Progress::Played, |action| action != Action::BreakThings);
+        assert_eq!(offer.alternative, Some(Action::Detour));
     }
 
     #[test]

@@ -1,13 +1,19 @@
 //! Preset values for each service, workload, scenario and library. They are applied when the user
 //! selects one, and removed when the user switches to another.
 
-use locksim_model::{ServiceKind, WorkloadKind};
+use locksim_model::{Duration, FaultList, ServiceKind, WorkloadKind};
 
-use super::choices::Scenario;
+use super::choices::{ClientABehavior, Scenario};
 use super::params::Params;
 use super::schema::{self, KEYS, Key};
 use super::{Query, Value, default_query, options};
 use crate::library::{LibraryId, LibrarySpec};
+
+/// The work in a run that the user plays, which is long enough to interrupt.
+const PLAYED_WORK: Duration = Duration::from_secs(3);
+
+/// The number of candidates in a leader election that the user plays, so that two leaders can fail.
+const PLAYED_CANDIDATES: u8 = 3;
 
 /// A selection that the user makes in the UI.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -21,6 +27,8 @@ pub enum UserChoice {
     Library(Option<LibraryId>),
     /// A scenario of the same workload.
     Scenario(Scenario),
+    /// A custom run without faults, which the user adds while it plays.
+    BreakThings,
     /// A value for any other run parameter.
     Value(&'static Key, Value),
 }
@@ -56,7 +64,9 @@ impl ChoiceTracker {
         let keeps_workload = preset.workload == params.workload;
         let is_kept = |key: &Key| keeps_workload || options().all(|option| option != key);
         let inherited = non_preset_values(params).filter(|(key, _)| is_kept(key));
-        let after = with_values(preset, params, inherited.chain(self.user_values.iter().copied()));
+        let source =
+            if choice == UserChoice::BreakThings { &without_faults(params) } else { params };
+        let after = with_values(preset, source, inherited.chain(self.user_values.iter().copied()));
 
         let is_user_set = |key: &Key| self.user_values.iter().any(|(other, _)| *other == key);
         // Keep a value that already had no effect before this choice, because an exercise may store
@@ -68,6 +78,10 @@ impl ChoiceTracker {
         self.last_query = Some(after.into());
         after
     }
+}
+
+fn without_faults(params: &Params) -> Params {
+    Params { faults: FaultList::default(), client_a: ClientABehavior::Normal, ..*params }
 }
 
 /// Resets the URL parameters that have no effect on the run, because they would appear in the URL
@@ -90,12 +104,15 @@ struct Preset {
     service: ServiceKind,
     workload: WorkloadKind,
     scenario: Scenario,
+    /// Whether a custom scenario has the values of [`UserChoice::BreakThings`].
+    is_played: bool,
 }
 
 impl Preset {
     fn of(params: &Params) -> Preset {
         let Params { service, workload, scenario, .. } = *params;
-        Preset { library: params.library().map(|library| library.id), service, workload, scenario }
+        let library = params.library().map(|library| library.id);
+        Preset { library, service, workload, scenario, is_played: params.work == PLAYED_WORK }
     }
 
     /// Returns the preset for a workload, with the scenario that demonstrates its typical failure. The
@@ -112,11 +129,19 @@ impl Preset {
 
     /// Returns the preset's parameters, without any user overrides.
     fn params(self) -> Params {
-        let Preset { library, service, workload, scenario } = self;
+        let Preset { library, service, workload, scenario, is_played } = self;
         let defaults = library.map_or_else(|| service_defaults(service), LibraryId::default_params);
         let preset =
             scenario.menu_entry(workload).map_or(defaults, |entry| (entry.preset)(defaults));
-        Params { service, workload, scenario, ..preset }
+        let mut params = Params { service, workload, scenario, ..preset };
+        if scenario == Scenario::Custom && is_played {
+            params.work = PLAYED_WORK;
+            if workload.is_leader() {
+                params.clients = PLAYED_CANDIDATES;
+                params.retry_work = true;
+            }
+        }
+        params
     }
 }
 
@@ -127,6 +152,7 @@ fn preset_after(params: &Params, choice: UserChoice) -> Preset {
     match choice {
         UserChoice::Value(..) => preset,
         UserChoice::Scenario(scenario) => Preset { scenario, ..preset },
+        UserChoice::BreakThings => Preset { scenario: Scenario::Custom, is_played: true, ..preset },
         UserChoice::Workload(workload) => {
             let library =
                 preset.library.filter(|library| library.spec().workloads.contains(&workload));
@@ -138,7 +164,8 @@ fn preset_after(params: &Params, choice: UserChoice) -> Preset {
             if workloads.contains(&preset.workload) {
                 Preset { library, service, ..preset }
             } else if preset.scenario == Scenario::Custom {
-                Preset { scenario: Scenario::Custom, ..Preset::of(&id.default_params()) }
+                let Preset { workload, .. } = Preset::of(&id.default_params());
+                Preset { library, service, workload, ..preset }
             } else {
                 Preset::of(&id.default_params())
             }
@@ -155,6 +182,7 @@ fn preset_after(params: &Params, choice: UserChoice) -> Preset {
                 service,
                 workload: if keeps_workload { params.workload } else { new.workload },
                 scenario: if has_default_scenario { new.scenario } else { params.scenario },
+                ..preset
             }
         }
     }
@@ -202,7 +230,7 @@ pub fn next_scenario(params: &Params) -> Option<Params> {
     let current = (params.workload, params.scenario);
     let (workload, scenario) = all.skip_while(|entry| *entry != current).nth(1)?;
 
-    let preset = Preset { library: None, service: params.service, workload, scenario };
+    let preset = Preset { library: None, workload, scenario, ..Preset::of(params) };
     Some(reset_irrelevant(preset.params().normalized(), |_| false))
 }
 

@@ -1,6 +1,6 @@
 //! Validated parameters and the setup that they describe.
 
-use locksim_model::Setup;
+use locksim_model::{Duration, Setup};
 
 use crate::params::Params;
 use crate::validation::ValidationIssue;
@@ -67,6 +67,13 @@ impl Resolved {
         let mut params = self.params;
         change(&mut params);
         params.resolve()
+    }
+
+    /// Returns the run that goes on for at least `min_duration`, even if it repeats itself. No URL can say
+    /// that, so an [edit](Self::edit) takes it back.
+    #[must_use]
+    pub fn with_min_duration(&self, min_duration: Duration) -> Resolved {
+        Resolved { setup: Setup { min_duration, ..self.setup }, ..*self }
     }
 
     /// Converts the run to an equivalent `custom` scenario, whose faults can be edited

@@ -6,7 +6,7 @@
 //! | [`text`] | the summary sentence, step log, captions, labels and verdict |
 //! | [`diagram`] | the timeline's layout, animation and painting; the failure map |
 //! | [`cards`] | the state view: its words, and the copies that travel between its cards |
-//! | [`player`] | the phases of playback and of a live pause |
+//! | [`player`] | the phases of playback and of a live run |
 //! | [`embed`] | the snippets that put a figure into another page |
 //! | [`export`] | a run as a file: GIF, text or JSON |
 //! | [`course`] | the lesson's chapters, the exercises and their grading |

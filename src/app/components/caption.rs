@@ -23,6 +23,9 @@ use crate::app::state::player::PlayerState;
 use crate::app::state::run::RunState;
 use crate::app::state::timeline::TimelineState;
 
+/// The number of characters up to which a headline leaves room for the hint about markers.
+const MAX_TITLE_BESIDE_HINT: usize = 18;
+
 const PLAY_ICON: &str = "M4 2l14 8-14 8z";
 const PAUSE_ICON: &str = "M4 2h4v16H4zM12 2h4v16h-4z";
 const CANCEL_ICON: &str = "M4 2l6 6 6-6 2 2-6 6 6 6-2 2-6-6-6 6-2-2 6-6-6-6z";
@@ -68,9 +71,19 @@ pub fn Caption(
         if is_neutral.get() { None } else { Some(tone) }
     };
 
+    let is_first_page = use_url().place() == Placement::Page;
+    let has_marker_hint = Memo::new(move |_| {
+        let mode = mode.get();
+        let scene = run.scene();
+        let is_at_rest = !mode.is_in_playback() && !mode.is_quiz() && !run.is_pending();
+        let has_room = scene.title().chars().count() <= MAX_TITLE_BESIDE_HINT;
+        is_first_page && is_at_rest && has_room && !scene.verdict.steps.is_empty()
+    });
+
     view! {
         <div class="strip" data-tone=tone>
             <div class="caption-text">
+                <small class="marker-hint" aria-hidden="true" hidden=move || !has_marker_hint.get()>"Tap a number to see why"</small>
                 <p class="cap">{text}</p>
                 <p class="explanation">{explanation}</p>
                 <Announcer text=feedback />
@@ -174,7 +187,7 @@ pub fn RunCaptionSpace() -> impl IntoView {
     view! { <CaptionSpace at_rest /> }
 }
 
-/// Creates a memo that keeps its value during a live pause. Invisible text then keeps its space,
+/// Creates a memo that keeps its value during a live run. Invisible text then keeps its space,
 /// and nothing about the stand-in gets into the page.
 fn held_while_live<T: Clone + PartialEq + Send + Sync + 'static>(
     compute: impl Fn() -> T + Send + Sync + 'static,

@@ -57,6 +57,16 @@ pub fn ViewSwitch() -> impl IntoView {
     view! { <span class="view-switch js" role="group" aria-label="View">{button("Timeline", false)}{button("State", true)}</span> }
 }
 
+/// The place of the actions, among the buttons of playback. They load after the cards, which they build on.
+#[component]
+pub fn ActionsSlot() -> impl IntoView {
+    let cards = use_cards();
+    let url = use_url();
+    let is_wanted =
+        Memo::new(move |_| url.offers("act") && (cards.is_loaded() || !url.has_state_view()));
+    view! { <div class="actions-slot"><Lazy chunk=Chunk::Actions is_wanted /></div> }
+}
+
 /// The place of the cards. It fetches them when the page is idle, so that the first press does not wait.
 #[component]
 pub fn CardsSlot() -> impl IntoView {

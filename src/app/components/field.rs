@@ -59,7 +59,7 @@ impl ShownValue {
     pub fn of(key: &'static Key) -> ShownValue {
         let mode = use_mode();
         let is_counting =
-            Memo::new(move |_| key.name == schema::name::PAUSE && mode.get().is_live());
+            Memo::new(move |_| key.name == schema::name::PAUSE && mode.get().is_paused());
         ShownValue { key, url: use_url(), player: use_player(), is_counting }
     }
 

@@ -1,5 +1,6 @@
 //! The components that display a run, on any page.
 
+pub mod actions;
 pub mod announcer;
 pub mod caption;
 pub mod cards;
@@ -9,6 +10,7 @@ pub mod field;
 pub mod gesture;
 pub mod inline_figure;
 pub mod log;
+pub mod machine_button;
 pub mod map;
 pub mod next_button;
 pub mod page_title;

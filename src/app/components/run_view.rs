@@ -19,7 +19,7 @@ pub fn init_page(query_string: &str, placement: Placement) {
     use_navigator().start();
     Effect::new(|| {
         // These buttons mean something else after each press, or take the place of one that does.
-        browser::ignore_double_clicks(".next-btn, .alternative, .forward, .answers .btn");
+        browser::ignore_double_clicks(".next-btn, .alternative, .forward, .answers .btn, .action");
         guard_native_sliders();
     });
 

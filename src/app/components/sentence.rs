@@ -7,7 +7,7 @@ use locksim_params::presets::UserChoice;
 use locksim_params::{Keyword, Scenario, schema};
 use locksim_view::diagram::Placement;
 use locksim_view::embed::other_settings;
-use locksim_view::text::sentence::{Field, MenuOption, ending};
+use locksim_view::text::sentence::{Field, MenuOption, ending, scenario_options_with_actions};
 use locksim_view::text::{
     SWITCH_STATES, describe_non_defaults, describe_storage_check, duration_preposition,
     duration_suffix, fencing_note, granted_lease_suffix, short_scenario_suffix,
@@ -99,7 +99,7 @@ pub fn ShortSentence() -> impl IntoView {
     let url = use_url();
     let has_duration = move || (schema::PAUSE.is_relevant)(&url.query().params);
     let suffix = move || {
-        let run = url.run();
+        let run = url.described_run();
         granted_lease_suffix(&run) + &short_scenario_suffix(run.params().scenario, &run)
     };
     view! {
@@ -111,7 +111,7 @@ pub fn ShortSentence() -> impl IntoView {
             <span class="w" hidden=move || !has_duration()>
                 {move || duration_preposition(&url.query().params)}<DurationInput field=Field::Fault />
             </span>
-            {move || duration_suffix(&url.run()) + "." + &describe_storage_check(url.run().params(), SWITCH_STATES)}
+            {move || duration_suffix(&url.described_run()) + "." + &describe_storage_check(url.run().params(), SWITCH_STATES)}
             <OtherSettings />
         </p>
     }
@@ -125,7 +125,7 @@ fn FullSentence() -> impl IntoView {
     view! {
         <p class="sentence">
             {Field::SENTENCE.into_iter().map(|field| view! { <Clause field /> }).collect_view()}
-            {move || ending(&url.run(), implied)}
+            {move || ending(&url.described_run(), implied)}
             <OtherSettings />
         </p>
     }
@@ -135,7 +135,7 @@ fn FullSentence() -> impl IntoView {
 #[component]
 fn Clause(field: Field) -> impl IntoView {
     let url = use_url();
-    let clause = move || field.clause(&url.run());
+    let clause = move || field.clause(&url.described_run());
     let control = match field.options(url.query_untracked().run()) {
         Some(_) => view! { <InlineSelect field /> }.into_any(),
         None => view! { <DurationInput field /> }.into_any(),
@@ -160,12 +160,24 @@ fn InlineSelect(field: Field) -> impl IntoView {
     let navigator = use_navigator();
     let mode = use_mode();
 
-    let chosen = move || key.kind.print(url.run().params().get(key)).to_string();
+    let menu = move || {
+        let run = url.described_run();
+        if field == Field::Scenario && url.offers("act") && url.query().view.exercise == 0 {
+            let (options, current) = scenario_options_with_actions(&run);
+            return (options, current.to_string());
+        }
+        (field.options(&run).unwrap_or_default(), key.kind.print(run.params().get(key)).to_string())
+    };
+    let chosen = Memo::new(move |_| menu().1);
+    let chosen = move || chosen.get();
     let choose = move |keyword: String| {
         let choice = match key.name {
             schema::name::SERVICE => ServiceKind::from_keyword(&keyword).map(UserChoice::Service),
             schema::name::WORKLOAD => {
                 WorkloadKind::from_keyword(&keyword).map(UserChoice::Workload)
+            }
+            schema::name::SCENARIO if keyword == MenuOption::BREAK_THINGS => {
+                Some(UserChoice::BreakThings)
             }
             schema::name::SCENARIO => Scenario::from_keyword(&keyword).map(UserChoice::Scenario),
             _ => key.kind.parse(&keyword).map(|value| UserChoice::Value(key, value)),
@@ -180,7 +192,7 @@ fn InlineSelect(field: Field) -> impl IntoView {
             <option value=keyword selected=move || chosen() == keyword prop:selected=move || chosen() == keyword>{label}</option>
         }
     };
-    let options = move || field.options(&url.run()).unwrap_or_default().into_iter();
+    let options = move || menu().0.into_iter();
     let selected = Signal::derive(move || {
         options().find(|option| chosen() == option.keyword).map(|option| option.label.to_string())
     });

@@ -34,8 +34,8 @@ fn key_handler() -> impl Fn(web_sys::KeyboardEvent) + Copy {
     move |event| {
         let matches = |selector| browser::is_within(&event, selector);
         let is_in_control = matches(CONTROLS);
-        let is_in_player = matches(".play, .scrubber, .cards-toggle, .view-switch")
-            || (matches(".previous, .next-btn") && !mode.get().is_live());
+        let is_in_player = matches(".play, .scrubber, .cards-toggle, .view-switch, .played")
+            || (matches(".previous, .next-btn") && !mode.get().is_paused());
         let has_ctrl = event.ctrl_key() || event.meta_key();
         let is_figure = url.place() == Placement::Embedded;
         let shows_whole_run = !mode.get().is_in_playback();
@@ -43,8 +43,10 @@ fn key_handler() -> impl Fn(web_sys::KeyboardEvent) + Copy {
         match event.key().to_ascii_lowercase().as_str() {
             // Slides, dialogs and menus have their own keys.
             _ if mode.get().is_presenting() || panels.is_sharing() => return,
-            "escape" if browser::find(":popover-open").is_some() => return,
-            "escape" if mode.get().is_live() => pauser.cancel(),
+            "escape" if mode.get().has_selection || browser::find(":popover-open").is_some() => {
+                return;
+            }
+            "escape" if mode.get().is_paused() => pauser.cancel(),
             "escape" if untrack(|| tools.close_topmost()) => {}
             "z" if url.place() != Placement::Page || mode.get().is_asking() => return,
             // Text fields have their own undo.
@@ -53,7 +55,7 @@ fn key_handler() -> impl Fn(web_sys::KeyboardEvent) + Copy {
             }
             _ if has_ctrl || event.alt_key() => return,
             // Safari does not focus the button that has started the pause.
-            " " if !is_in_control && mode.get().is_live() => pauser.resume(),
+            " " if !is_in_control && mode.get().is_paused() => pauser.resume(),
             " " if !is_in_control || matches(".scrubber") => playback.toggle(),
             // There is no next keyframe. Ignore the key press, so that a slide deck that embeds
             // this figure can go to its next slide.

@@ -44,7 +44,7 @@ pub fn SlideControls(
     let pauser = use_pauser();
 
     let forward =
-        move || if mode.get_untracked().is_live() { pauser.resume() } else { forward.run(()) };
+        move || if mode.get_untracked().is_paused() { pauser.resume() } else { forward.run(()) };
     let leave = move || {
         url.update_view(|view| view.present = false);
         request_animation_frame(|| {
@@ -73,7 +73,8 @@ pub fn SlideControls(
         let needs_arrows = is_in("input:not([role=switch]), select, [role=slider]");
         match event.key().as_str() {
             _ if event.ctrl_key() || event.meta_key() || event.alt_key() => return,
-            "Escape" if mode.get().is_live() => pauser.cancel(),
+            "Escape" if mode.get().has_selection => return,
+            "Escape" if mode.get().is_paused() => pauser.cancel(),
             "Escape" => leave(),
             "PageDown" => forward(),
             "PageUp" => back.run(()),

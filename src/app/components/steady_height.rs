@@ -4,7 +4,7 @@ use leptos::prelude::*;
 
 use crate::app::context::{use_drag, use_player};
 
-/// Content above the timeline. It keeps its height while the user holds a handle or pauses A, so
+/// Content above the timeline. It keeps its height while the user holds a handle, acts or pauses A, so
 /// that a longer text moves nothing away from the pointer.
 #[component]
 pub fn SteadyHeight(children: Children) -> impl IntoView {
@@ -12,7 +12,11 @@ pub fn SteadyHeight(children: Children) -> impl IntoView {
     let element = NodeRef::<leptos::html::Div>::new();
     let player = use_player();
 
-    let is_held = Memo::new(move |_| drag.is_pointer_down() || player.get().horizon().is_some());
+    let is_held = Memo::new(move |_| {
+        let player = player.get();
+        let follows_pause = player.horizon().is_some() && !player.is_played();
+        drag.is_pointer_down() || player.is_acting() || follows_pause
+    });
     let style = move || {
         if !is_held.get() {
             return None;

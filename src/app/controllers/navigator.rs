@@ -167,13 +167,18 @@ impl Navigator {
         self.edit(change, |params| self.url.apply_choice(params, choice));
 
         let after = *self.url.query_untracked().run();
-        if let Some(notice) = removed_faults_notice(&before, &after) {
+        if choice != UserChoice::BreakThings
+            && let Some(notice) = removed_faults_notice(&before, &after)
+        {
             self.url.update_notices(|notices| notices.push(notice));
         }
         let obstacle = match choice {
             UserChoice::Service(service) => service_name(service),
             UserChoice::Workload(_) => "this workload",
-            UserChoice::Library(_) | UserChoice::Scenario(_) | UserChoice::Value(..) => return,
+            UserChoice::Library(_)
+            | UserChoice::Scenario(_)
+            | UserChoice::BreakThings
+            | UserChoice::Value(..) => return,
         };
         if let Some(library) = library
             && after.params().library.is_none()

@@ -2,8 +2,9 @@
 
 use leptos::prelude::*;
 use locksim_next_step::{
-    Action, ButtonLabel, FollowUp, FollowUpAction, Offer, Progress, Suggestion,
+    Action, ButtonLabel, FollowUp, FollowUpAction, Offer, Progress, Suggestion, completes_fencing,
 };
+use locksim_params::presets::UserChoice;
 use locksim_params::{Params, Query, schema};
 use locksim_view::diagram::live::{can_pause, has_pause};
 use locksim_view::diagram::{Placement, Story};
@@ -69,8 +70,9 @@ impl NextStep {
         let mode = self.mode.get();
         let player = self.player.get();
         match (player.phase(), player.viewing()) {
-            (Phase::Paused(..), _) if !player.is_playing() => Progress::ClockStopped,
-            (Phase::Preparing | Phase::Paused(..), _) => Progress::ClockRunning,
+            _ if player.is_played() => Progress::Acting,
+            _ if player.has_live_clock_stopped() => Progress::ClockStopped,
+            (Phase::Preparing(_) | Phase::Live(..), _) => Progress::ClockRunning,
             (Phase::Resuming(..), _) => Progress::Playing,
             (Phase::Story { .. }, _) if !self.url.is_compact_figure() => {
                 if player.is_moving() {
@@ -108,6 +110,11 @@ impl NextStep {
                         self.suggestion(&recent.reply, action).is_some()
                     })
             }
+            Action::BreakThings => {
+                self.url.place() == Placement::Page
+                    && self.mode.get().allows_actions
+                    && completes_fencing(&self.run.scene().run)
+            }
             // The answers of a figure keep their row during playback, and there is no other.
             Action::Next if self.url.place() == Placement::Embedded => !self.mode.get().is_asking(),
             // The lesson and the slides have their own way forward.
@@ -136,6 +143,7 @@ impl NextStep {
                 self.navigator.edit_view(|view| view.client_view = false);
                 self.playback.play(Story::first_fault);
             }
+            Some(Action::BreakThings) => self.navigator.pick(Change::Step, UserChoice::BreakThings),
             Some(action @ (Action::FollowUp | Action::Detour)) => self.follow_up(action),
             None => {}
         }

@@ -1,8 +1,9 @@
 //! Lets the reader pause client A, and turns the press that resumes it into the setting `pause`.
 
 use leptos::prelude::*;
-use locksim_view::diagram::live::{LivePause, invites_longer_pause};
-use locksim_view::player::{Input, Phase};
+use locksim_analysis::live::OpenRun;
+use locksim_view::diagram::live::{LiveRun, invites_longer_pause};
+use locksim_view::player::{Input, Motion, Phase};
 
 use crate::app::browser;
 use crate::app::state::cards::CardsState;
@@ -40,20 +41,24 @@ impl Pauser {
     pub fn pause(self) {
         self.drag.release();
         self.cards.open_for_playback();
-        self.url.begin_pause();
-        self.run.when_ready(move || match LivePause::new(&self.run.scene_untracked().run) {
-            Some(live) => {
-                let clock = live.clock();
-                self.player.start(Input::StandInReady(live.into()), clock);
+        let open = OpenRun::of_scenario(self.url.query_untracked().run());
+        self.url.reserve_entry();
+        self.player.send(Input::Prepare(open.clone().into()));
+        self.run.when_ready(move || {
+            match LiveRun::of_pause(open, &self.run.scene_untracked().run) {
+                Some(live) => {
+                    let clock = live.clock(0.0);
+                    self.player.start(Input::StandInReady(live.into(), Motion::Playing), clock);
+                }
+                None => self.cancel(),
             }
-            None => self.cancel(),
         });
     }
 
     /// Writes the elapsed time to the URL, and plays that run from where A resumes.
     pub fn resume(self) {
         self.run.when_ready(move || {
-            let Phase::Paused(live, ms) = self.player.get_untracked().phase().clone() else {
+            let Phase::Live(live, ms, _) = self.player.get_untracked().phase().clone() else {
                 return;
             };
 
@@ -83,7 +88,7 @@ impl Pauser {
 
     /// Returns to the run in the URL.
     pub fn cancel(self) {
-        if self.player.send(Input::CancelPause) {
+        if self.player.send(Input::LeaveLiveRun) {
             self.cards.close_unless_chosen();
         }
     }

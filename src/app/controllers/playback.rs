@@ -6,6 +6,7 @@ use std::ops::Range;
 use leptos::prelude::*;
 use locksim_analysis::snapshot::Moment;
 use locksim_view::diagram::Story;
+use locksim_view::diagram::live::LiveRun;
 use locksim_view::player::{Input, Motion, Phase};
 
 use crate::app::browser;
@@ -40,15 +41,34 @@ impl Playback {
         }
     }
 
-    /// Runs a command once the scene is ready. It is about the run in the URL, so it cancels a live
-    /// pause.
+    /// Runs a command once the scene is ready. It is about the run in the URL, so it leaves a live
+    /// run.
     fn when_ready(self, command: impl FnOnce() + 'static) {
-        self.player.send(Input::CancelPause);
+        self.player.send(Input::LeaveLiveRun);
         self.run.when_ready(command);
+    }
+
+    /// Stops the clock of a played run at the position that `to` returns for the current one. Returns
+    /// whether the reader is playing a run.
+    fn set_played_clock(self, to: impl FnOnce(&LiveRun, f64) -> f64) -> bool {
+        let player = self.player.get_untracked();
+        if let Phase::Live(live, elapsed, _) = player.phase()
+            && player.is_played()
+        {
+            self.player.send(Input::SetClock(to(live, *elapsed), Motion::Stopped));
+        }
+        player.is_played()
     }
 
     /// Pauses, or plays from the current position.
     pub fn toggle(self) {
+        let was_moving = self.player.get_untracked().is_moving();
+        if self.set_played_clock(|_, elapsed| elapsed) {
+            if !was_moving {
+                self.player.run_live_clock();
+            }
+            return;
+        }
         self.when_ready(move || {
             let player = self.player.get_untracked();
             match player.elapsed().filter(|&elapsed| elapsed <= self.limit_ms()) {
@@ -111,6 +131,9 @@ impl Playback {
 
     /// Seeks to a moment and pauses. Does nothing while a quiz question is unanswered.
     pub fn seek(self, moment: Moment) {
+        if self.set_played_clock(|live, _| live.ms_at(moment.at)) {
+            return;
+        }
         self.when_ready(move || {
             if untrack(|| self.quiz.open_question()).is_none() {
                 let axis = self.timeline.axis_untracked();
@@ -122,6 +145,9 @@ impl Playback {
     /// Jumps by a number of keyframes. Stepping past the last keyframe displays the whole run or
     /// the quiz question.
     pub fn step(self, keyframes: isize) {
+        if self.set_played_clock(|live, elapsed| live.step(elapsed, keyframes)) {
+            return;
+        }
         self.when_ready(move || {
             let scene = self.run.scene_untracked();
             let story = scene.story();

@@ -14,7 +14,7 @@ use crate::app::browser;
 use crate::app::components::caption::{
     Answers, Caption, CaptionAnnouncer, PlayButton, RunCaptionSpace, Steps,
 };
-use crate::app::components::cards_slot::CardsToggle;
+use crate::app::components::cards_slot::{ActionsSlot, CardsToggle};
 use crate::app::components::next_button::{AlternativeButton, NextButton, use_offer};
 use crate::app::components::panel_frame::MapPanel;
 use crate::app::components::run_view::{Notices, Views, init_page};
@@ -100,6 +100,7 @@ fn RunView(host_query: ReadSignal<String>) -> impl IntoView {
                 <div class="actions"><Answers /><NextButton offer /></div>
                 <AlternativeButton offer />
                 {(!has_buttons_last).then(Steps)}
+                {url.offers("act").then(ActionsSlot)}
                 <RunCaptionSpace /><ResetButton host_query /><SkipButton /><SimulatorLink />
             </Caption>
         </div>

@@ -10,6 +10,7 @@ use web_sys::HtmlElement;
 
 use super::{LoadError, replace_content};
 use crate::app::browser;
+use crate::app::components::actions::Actions;
 use crate::app::components::cards::StateView;
 use crate::app::components::map::Map;
 use crate::app::components::panels::compare::Compare;
@@ -40,6 +41,7 @@ chunk!(faults from faults: view! { <Faults /> });
 chunk!(course from faults: view! { <Course /> });
 chunk!(map from map: view! { <Map /> });
 chunk!(cards from cards: view! { <StateView /> });
+chunk!(actions from actions: view! { <Actions /> });
 chunk!(share from share: view! { <Share /> });
 chunk!(service_table from run: view! { <ServiceTable /> });
 
@@ -52,6 +54,7 @@ pub enum Chunk {
     Faults,
     Map,
     Cards,
+    Actions,
     Share,
     ServiceTable,
     Course,
@@ -72,6 +75,7 @@ impl Chunk {
             Chunk::Course => Box::pin(async move { course(container, contexts).await.is_ok() }),
             Chunk::Map => Box::pin(async move { map(container, contexts).await.is_ok() }),
             Chunk::Cards => Box::pin(async move { cards(container, contexts).await.is_ok() }),
+            Chunk::Actions => Box::pin(async move { actions(container, contexts).await.is_ok() }),
             Chunk::Share => Box::pin(async move { share(container, contexts).await.is_ok() }),
             Chunk::ServiceTable => {
                 Box::pin(async move { service_table(container, contexts).await.is_ok() })

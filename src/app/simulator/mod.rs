@@ -14,7 +14,7 @@ use crate::app::browser;
 use crate::app::components::caption::{
     Answers, Caption, CaptionAnnouncer, PlayButton, PrintedUrl, Steps,
 };
-use crate::app::components::cards_slot::ViewSwitch;
+use crate::app::components::cards_slot::{ActionsSlot, ViewSwitch};
 use crate::app::components::log::Log;
 use crate::app::components::next_button::{
     AlternativeButton, NextButton, PreviousButton, use_offer,
@@ -41,6 +41,9 @@ pub const EXPERIMENTS: [(&str, &str); 4] = [
     ("Short pause", "pause=3"),
     ("Redlock’s clock jump", "service=redlock&scenario=clock-jump"),
 ];
+
+/// The label and the query string of the run in which the reader adds the faults.
+const PLAYED_EXPERIMENT: (&str, &str) = ("You break things", "scenario=custom&work=3");
 
 /// What the simulator takes over from the static HTML that it replaces.
 #[derive(Default)]
@@ -111,10 +114,10 @@ pub fn Simulator(
             <a class="start" data-id="lesson" href="learn.html">"Start the lesson"</a>
         </div>
         <div class="workbench" style=move || timeline.height_style() data-follow-up=default_follow_up>
-            <Experiments class="experiments wide-only" />
+            <Experiments class="experiments wide-only" extra=PLAYED_EXPERIMENT />
             <div class="main-column">
                 <Stage controls figure=Views().into_any()>
-                    <Caption><CaptionAnnouncer offer /><Answers /><AlternativeButton offer /><PlayButton /><PreviousButton /><NextButton offer /></Caption>
+                    <Caption><CaptionAnnouncer offer /><Answers /><AlternativeButton offer /><PlayButton /><PreviousButton /><NextButton offer /><ActionsSlot /></Caption>
                 </Stage>
                 <AlternativeButton offer />
                 <Steps />
@@ -152,16 +155,22 @@ fn place_toolbar() {
 
 /// The links to the four experiments, as tabs.
 #[component]
-fn Experiments(class: &'static str) -> impl IntoView {
+fn Experiments(
+    class: &'static str,
+    /// The label and the query string of a further tab.
+    #[prop(optional)]
+    extra: Option<(&'static str, &'static str)>,
+) -> impl IntoView {
     let url = use_url();
     let mode = use_mode();
     let link = move |(label, query): (&'static str, &'static str)| {
         let run = *Query::parse(query).0.run().setup();
-        let is_current = move || *url.run().setup() == run && !mode.get().is_client_view();
+        let is_current =
+            move || *url.described_run().setup() == run && !mode.get().is_client_view();
         let aria_current = move || if is_current() { Some("true") } else { None };
         view! { <a href=["?", query].concat() data-id=label aria-current=aria_current>{label}</a> }
     };
-    view! { <nav class=class aria-label="Things to try">{EXPERIMENTS.map(link)}</nav> }
+    view! { <nav class=class aria-label="Things to try">{EXPERIMENTS.into_iter().chain(extra).map(link).collect_view()}</nav> }
 }
 
 /// The line that names a workload other than the default, with the way back.

@@ -29,6 +29,10 @@ impl CardsState {
         self.has_played.set(false);
     }
 
+    pub fn is_loaded(self) -> bool {
+        self.is_loaded.get()
+    }
+
     pub fn mark_loaded(self) {
         self.is_loaded.set(true);
     }

@@ -44,7 +44,9 @@ pub enum PlaybackPhase {
     /// There is a playhead, which may be paused.
     InProgress,
     /// The reader has paused client A, and the run that follows is not known yet.
-    Live,
+    Paused,
+    /// The reader is playing a run, whose future is hidden.
+    Played,
 }
 
 /// What surrounds the run.
@@ -74,6 +76,10 @@ pub struct Mode {
     pub panel: Option<Panel>,
     pub shows_map: bool,
     pub cards: CardsVisibility,
+    /// Whether the reader may select a machine where there is a playhead.
+    pub allows_actions: bool,
+    /// Whether a machine's actions take the place of the caption and the buttons.
+    pub has_selection: bool,
 }
 
 impl Mode {
@@ -95,7 +101,8 @@ impl Mode {
                 (Some(_), Some(_)) => Disclosure::Answer,
             };
             let playback = match player.elapsed() {
-                _ if player.is_live() => PlaybackPhase::Live,
+                _ if player.is_played() => PlaybackPhase::Played,
+                _ if player.is_live() => PlaybackPhase::Paused,
                 Some(_) => PlaybackPhase::InProgress,
                 None => PlaybackPhase::WholeRun,
             };
@@ -111,6 +118,8 @@ impl Mode {
                 panel: None,
                 shows_map: query.shows_map(),
                 cards: CardsVisibility::Unavailable,
+                allows_actions: false,
+                has_selection: player.selection().is_some(),
             };
 
             let is_offered = |panel: &Panel| {
@@ -131,7 +140,13 @@ impl Mode {
             } else {
                 CardsVisibility::Closed
             };
-            Mode { panel, cards, ..mode }
+            // An exercise has its own faults, and the tools that are left out are about the run in the URL.
+            let allows_actions = url.offers("act")
+                && layout != PageLayout::Exercise
+                && query.compared().is_none()
+                && !mode.shows_map
+                && !mode.is_guessing();
+            Mode { panel, cards, allows_actions, ..mode }
         })
     }
 
@@ -155,7 +170,12 @@ impl Mode {
     }
 
     pub fn is_live(self) -> bool {
-        self.playback == PlaybackPhase::Live
+        matches!(self.playback, PlaybackPhase::Paused | PlaybackPhase::Played)
+    }
+
+    /// Returns whether the main button has started a live pause.
+    pub fn is_paused(self) -> bool {
+        self.playback == PlaybackPhase::Paused
     }
 
     /// Returns whether nothing on the page may reveal how the run ends.
@@ -164,7 +184,7 @@ impl Mode {
     }
 
     pub fn is_in_playback(self) -> bool {
-        matches!(self.playback, PlaybackPhase::InProgress | PlaybackPhase::Live)
+        self.playback != PlaybackPhase::WholeRun
     }
 
     pub fn shows_cards(self) -> bool {
@@ -177,16 +197,22 @@ impl Mode {
 
     /// Returns the name and value of each attribute of the root element. A default has no
     /// attribute, so that the static HTML needs none.
-    pub fn attributes(self) -> [(&'static str, Option<&'static str>); 7] {
+    pub fn attributes(self) -> [(&'static str, Option<&'static str>); 8] {
         let layout = match self.layout {
             PageLayout::Standard => None,
             PageLayout::Slides => Some("slides"),
             PageLayout::Exercise => Some("exercise"),
         };
+        let live = match self.playback {
+            PlaybackPhase::WholeRun | PlaybackPhase::InProgress => None,
+            PlaybackPhase::Paused => Some("paused"),
+            PlaybackPhase::Played => Some("played"),
+        };
         [
             ("data-disclosure", self.disclosure.attribute()),
             ("data-playback", self.is_in_playback().then_some("in-progress")),
-            ("data-live", self.is_live().then_some("")),
+            ("data-live", live),
+            ("data-selection", self.has_selection.then_some("")),
             ("data-layout", layout),
             ("data-panel", self.panel.map(Panel::attribute)),
             ("data-map", self.shows_map.then_some("")),

@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 use locksim_view::diagram::{PlaybackClock, Within as _};
-use locksim_view::player::{Input, Player};
+use locksim_view::player::{Input, Motion, Phase, Player};
 
 use crate::app::browser;
 
@@ -99,6 +99,13 @@ impl PlayerState {
     pub fn start(self, input: Input, clock: PlaybackClock) {
         if self.send(input) {
             self.animate(clock, browser::now(), self.generation());
+        }
+    }
+
+    /// Runs the clock of a live run from where it is.
+    pub fn run_live_clock(self) {
+        if let Phase::Live(live, elapsed, _) = self.get_untracked().phase() {
+            self.start(Input::SetClock(*elapsed, Motion::Playing), live.clock(*elapsed));
         }
     }
 

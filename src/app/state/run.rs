@@ -8,8 +8,7 @@ use std::time::Duration;
 
 use leptos::prelude::*;
 use locksim_params::{Resolved, ResolvedQuery};
-use locksim_view::diagram::live::stand_in;
-use locksim_view::diagram::{PendingScene, Placement, Scene, SceneSpec};
+use locksim_view::diagram::{PendingScene, Placement, Scene, SceneSpec, Verdicts};
 use locksim_view::text::Verdict;
 use locksim_view::text::run_summary;
 
@@ -43,13 +42,13 @@ impl RunState {
         // Slides use the compact layout of an embedded figure, scaled up to fill the screen.
         let placement =
             Memo::new(move |_| if url.is_presenting() { Placement::Embedded } else { url.place() });
-        let is_paused = Memo::new(move |_| player.get().awaits_resume());
+        let open_run = Memo::new(move |_| player.get().open_run().cloned());
         let requested = Memo::new(move |_| {
             let mut spec = SceneSpec::of(
                 &counterexample.get().map_or_else(|| url.query(), ResolvedQuery::from),
             );
-            if is_paused.get() {
-                spec.primary = stand_in(&spec.primary);
+            if let Some(open) = &*open_run.read() {
+                spec = spec.with_stand_in(open);
             }
             (spec, placement.get())
         });
@@ -189,7 +188,11 @@ fn memo_by_identity(
 /// trace and the verdict are ready.
 fn long_scene(request: Memo<Option<(SceneSpec, Placement)>>) -> Memo<Option<Arc<Scene>>> {
     let verdicts = WorkerResource::new(Memo::new(move |_| {
-        request.get().map(|(runs, _)| VerdictRequest(runs.without_labels()))
+        let (runs, _) = request.get()?;
+        if runs.played_from.is_some() {
+            return None;
+        }
+        Some(VerdictRequest(runs.without_labels()))
     }));
     let draft = StoredValue::new_local(None::<PendingScene>);
     let simulated = RwSignal::new(None);
@@ -218,6 +221,9 @@ fn long_scene(request: Memo<Option<(SceneSpec, Placement)>>) -> Memo<Option<Arc<
             return None;
         }
         let reply = match verdicts.current() {
+            _ if requested.0.played_from.is_some() => {
+                Verdicts { primary: Verdict::pending(), compared: None }
+            }
             Some(response) => response.reply.clone(),
             // The worker may fail to start, for example when offline. Compute the verdict on the
             // main thread instead, even though that blocks the page briefly.

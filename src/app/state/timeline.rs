@@ -18,10 +18,13 @@ use super::url::UrlState;
 const DEFAULT_WIDTH: f64 = 1_080.0;
 
 /// The content that the timeline currently displays.
+#[derive(Clone)]
 pub struct Frame {
     pub diagram: Diagram,
     /// The playback position, or `None` if the whole run is displayed.
     pub playhead: Option<Playhead>,
+    /// The scale at which the diagram is shown. It is below 1 if actions have added lanes.
+    pub scale: f64,
 }
 
 /// The timeline's width, time axis and current frame.
@@ -52,13 +55,19 @@ impl TimelineState {
         let scale = RwSignal::new(None::<Arc<Scene>>);
         let horizon = Memo::new(move |_| player.get().horizon());
         let is_live = Memo::new(move |_| mode.get().is_live());
-        let axis = memo_without_eq(move || {
+        let steady_height = steady_height(run, player, width);
+        let shown_scale = Memo::new(move |_| {
+            let fitting = |height: f64| height / run.scene().height(width.get());
+            steady_height.get().map_or(1.0, fitting).min(1.0)
+        });
+        let axis = memo_without_eq(move |_| {
             let scene = run.scene();
             let scale = scale.get();
             let peer = scale.as_ref().map(|earlier| &earlier.run);
             let peer = peer.filter(|earlier| scene.should_keep_scale_of(earlier));
             let fitted = drag.fault_axis().unwrap_or_else(|| scene.shared_axis(peer, width.get()));
-            let live = horizon.get().map(|end| TimeAxis::linear(end, fitted.width()));
+            let live_width = fitted.width() + width.get() / shown_scale.get() - width.get();
+            let live = horizon.get().map(|horizon| horizon.axis(&scene.run, live_width));
             // An early resume can lead to a retry, for which the axis has no room.
             live.filter(|axis| is_live.get() || scene.run.end < axis.end()).unwrap_or(fitted)
         });
@@ -85,14 +94,22 @@ impl TimelineState {
         });
 
         let shows_cards = Memo::new(move |_| mode.get().shows_cards());
-        let frame = memo_without_eq(move || {
+        let frame = memo_without_eq(move |previous| {
+            // The whole of a stand-in would show the future while the next one is simulated.
+            if let Some(previous) = previous
+                && player.get().is_played()
+                && run.is_pending()
+            {
+                return Frame::clone(previous);
+            }
+
             let scene = run.scene();
             let axis = axis.get();
             let handle = drag.handle();
             let player = player.get();
             if let (None, Some(question)) = (player.elapsed(), quiz.open_question()) {
                 let diagram = scene.quiz_diagram(&question, width.get(), &axis);
-                return Frame { diagram, playhead: Some(question.playhead.clone()) };
+                return Frame { diagram, playhead: Some(question.playhead.clone()), scale: 1.0 };
             }
 
             let playhead =
@@ -105,8 +122,10 @@ impl TimelineState {
             // Only the main page has room for the flags that mark the losing durations.
             let has_flags = handle.is_some() && scene.placement == Placement::Page;
             let follow_up = if has_flags { run.follow_ups().recent() } else { None };
-            let diagram = scene.diagram(SceneOptions {
+            let scale = shown_scale.get();
+            let mut diagram = scene.diagram(SceneOptions {
                 width: width.get(),
+                scale,
                 axis: &axis,
                 playhead: playhead.as_ref(),
                 handles: &handles.get(),
@@ -120,7 +139,10 @@ impl TimelineState {
                     .map_or(&[], |follow_up| &follow_up.reply.loss_intervals),
                 diverges_at: divergence.get(),
             });
-            Frame { diagram, playhead }
+            if let Some(height) = steady_height.get() {
+                diagram.height = height / scale;
+            }
+            Frame { diagram, playhead, scale }
         });
 
         TimelineState { width, divergence, scale, markers, axis, frame }
@@ -149,7 +171,7 @@ impl TimelineState {
         self.frame().playhead.as_ref().map(|playhead| playhead.now.at)
     }
 
-    /// Returns whether the frame is that of a live pause, which stays while the next run is simulated.
+    /// Returns whether the frame is that of a live run, which stays while the next run is simulated.
     pub fn is_live(self) -> bool {
         self.frame().playhead.as_ref().is_some_and(|playhead| playhead.live_until.is_some())
     }
@@ -170,7 +192,8 @@ impl TimelineState {
 
     /// Returns the declaration that tells style sheets the height of the diagram's layout.
     pub fn height_style(self) -> String {
-        format!("--height: {}", self.frame().diagram.height as i32)
+        let frame = self.frame();
+        format!("--height: {}", (frame.diagram.height * frame.scale + 0.01) as i32)
     }
 
     /// Returns the layout width in pixels.
@@ -226,9 +249,25 @@ impl TimelineState {
     }
 }
 
+/// Creates a memo of the height that the diagram keeps while the reader acts. It is that of the run in
+/// which the first machine was selected.
+fn steady_height(run: RunState, player: PlayerState, width: RwSignal<f64>) -> Memo<Option<f64>> {
+    let is_acting = Memo::new(move |_| player.get().is_acting());
+    let first = memo_without_eq(move |previous: Option<&Option<Arc<Scene>>>| {
+        if !is_acting.get() {
+            return None;
+        }
+        previous.cloned().flatten().or_else(|| Some(run.scene_untracked()))
+    });
+    Memo::new(move |_| Some(first.get().as_deref()?.height(width.get())))
+}
+
 /// Creates a memo that notifies its subscribers after every recomputation.
 fn memo_without_eq<T: Send + Sync + 'static>(
-    compute: impl Fn() -> T + Send + Sync + 'static,
+    compute: impl Fn(Option<&T>) -> T + Send + Sync + 'static,
 ) -> Memo<Arc<T>> {
-    Memo::new_with_compare(move |_| Arc::new(compute()), |_, _| true)
+    Memo::new_with_compare(
+        move |previous| Arc::new(compute(previous.map(Arc::as_ref))),
+        |_, _| true,
+    )
 }

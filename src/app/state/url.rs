@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 use locksim_check::query::CheckQuery;
-use locksim_model::{Duration, StorageCheckKind};
+use locksim_model::{Duration, FaultList, StorageCheckKind};
 use locksim_params::presets::{ChoiceTracker, UserChoice};
 use locksim_params::{
     Controls, EditSequence, KEYS, Key, Notice, PageKeys, Params, Query, Resolved, ResolvedQuery,
@@ -41,6 +41,7 @@ pub struct HistoryPosition {
 pub struct UrlState {
     place: Placement,
     query: RwSignal<ResolvedQuery>,
+    described_run: Memo<Resolved>,
     is_client_view: Memo<bool>,
     is_presenting: Memo<bool>,
     notices: RwSignal<Vec<String>>,
@@ -64,9 +65,17 @@ impl UrlState {
     pub fn new(query_string: &str, place: Placement, player: PlayerState) -> UrlState {
         let (query, notices) = Query::parse(query_string);
         let query = RwSignal::new(query);
+        let is_played = Memo::new(move |_| player.get().is_played());
         UrlState {
             place,
             query,
+            described_run: Memo::new(move |_| {
+                let run = *query.read().run();
+                if is_played.get() {
+                    return run.edit(|params| params.faults = FaultList::default());
+                }
+                run
+            }),
             is_client_view: Memo::new(move |_| query.get().view.is_client_view()),
             is_presenting: Memo::new(move |_| {
                 let view = query.get().view;
@@ -96,6 +105,12 @@ impl UrlState {
     /// Returns the validated parameters of the current run.
     pub fn run(self) -> Resolved {
         self.query.with(|query| *query.run())
+    }
+
+    /// Returns the run that the sentence describes. That of a played run lacks the faults, because they
+    /// would tell what is yet to come.
+    pub fn described_run(self) -> Resolved {
+        self.described_run.get()
     }
 
     pub fn query_untracked(self) -> ResolvedQuery {
@@ -225,16 +240,23 @@ impl UrlState {
         self.sync_history(push);
     }
 
-    /// Starts a live pause. The main page adds the history entry of its edit before the value is known,
-    /// so that Back can cancel it.
-    pub fn begin_pause(self) {
+    /// Adds the history entry of a live pause before its duration is known, so that Back can cancel it.
+    pub fn reserve_entry(self) {
         if self.place == Placement::Page {
             // Canceling returns to the current entry, which must not scroll the page.
             browser::set_scroll_restoration(ScrollRestoration::Manual);
             self.write_address(&self.query_untracked().print(), true);
             browser::set_scroll_restoration(ScrollRestoration::Auto);
         }
-        self.player.send(Input::PauseClient);
+    }
+
+    /// Sets the query as the result of an action. That gets a history entry even if the link stays the same.
+    pub fn commit_action(self, query: Query) {
+        let before = self.query_untracked().print();
+        self.commit(Change::Step, query);
+        if self.query_untracked().print() == before {
+            self.write_address(&before, true);
+        }
     }
 
     /// Follows the browser's history, and calls `load` with the query string after Back or Forward.
@@ -263,13 +285,13 @@ impl UrlState {
         });
     }
 
-    /// Changes display options without adding a history entry. Playback goes on, but a live pause ends.
+    /// Changes display options without adding a history entry. Playback goes on, but a live run ends.
     pub fn update_view(self, update: impl FnOnce(&mut ViewOptions)) {
         let before = *self.query_untracked();
         let mut query = before;
         update(&mut query.view);
         if query != before {
-            self.player.send(Input::CancelPause);
+            self.player.send(Input::LeaveLiveRun);
             self.replace(query);
         }
     }

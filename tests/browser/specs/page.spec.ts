@@ -515,14 +515,9 @@ test("faults can be entered as text, and each invalid entry is reported", async 
   await expect(page.locator(".errors")).toBeHidden();
 });
 
-test("clicking a lane adds a fault whose edges can be dragged", async ({ page }) => {
-  await open(page, "scenario=normal");
+test("the edges of a fault can be dragged", async ({ page }) => {
+  await open(page, "scenario=custom&faults=pause:A:0.1:4");
   await useTool(page, "Faults");
-  const lane = page.locator(".fault-target").first();
-  await lane.hover({ position: { x: 60, y: 10 } });
-  await expect(page.locator(".tooltip")).toHaveText(/^Client A pauses at 0\.\d+.s$/);
-  await lane.click({ position: { x: 60, y: 10 } });
-  await expect(page).toHaveURL(/faults=pause:A:0\.\d+:4$/);
   const handle = page.getByRole("slider", { name: "Duration: Client A pauses" });
   await handle.focus();
   await page.keyboard.press("ArrowRight");

@@ -38,7 +38,7 @@ test("changing an attribute keeps the user's edits, and reset discards them", as
   await set(figure, "controls", "none");
   await set(figure, "pause", "3");
   await expect(figure.caption).toHaveText("Nothing is lost.");
-  await expect(figure.content.locator(".toolbar, input, .fault-target")).toHaveCount(0);
+  await expect(figure.content.locator(".toolbar, input, .move-handle")).toHaveCount(0);
   expect((await eventNames(page)).filter((name) => name === "ready")).toHaveLength(1);
   expect(errors).toEqual([]);
 });

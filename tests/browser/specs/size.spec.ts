@@ -10,6 +10,7 @@ const FIRST_DIAGRAM = 30;
 const LINK = 420;
 const CONTROLS = 750;
 const CARDS = 52.5;
+const ACTIONS = 45;
 
 const CARDS_FILE = "split_cards.wasm";
 
@@ -72,17 +73,18 @@ test("a link to a custom run shows its diagram first, and its verdict with the c
   await expect(caption(page)).toHaveText("Nothing is lost.");
 });
 
-test(`the cards load without a press, and need at most ${CARDS} kB`, async ({ page, baseURL }) => {
+test(`the cards and the actions load without a press, and need at most ${CARDS} and ${ACTIONS} kB`, async ({ page, baseURL }) => {
   const { size } = trackRequests(page, baseURL!);
   await page.goto("./");
-  await expect(page.locator(".state-view style")).toBeAttached();
+  await expect(page.locator(".actions-slot style")).toBeAttached();
   expect(await size("the cards", new RegExp(CARDS_FILE))).toBeLessThanOrEqual(CARDS);
+  expect(await size("the actions", /split_(actions|shared)/)).toBeLessThanOrEqual(ACTIONS);
 });
 
 test("a panel loads at most three more WebAssembly files", async ({ page, baseURL }) => {
   await page.goto("./", { waitUntil: "networkidle" });
   // On a busy machine, the network can be idle before the page has asked for its own files.
-  await expect(page.locator(".state-view style")).toBeAttached();
+  await expect(page.locator(".actions-slot style")).toBeAttached();
   const { requested } = trackRequests(page, baseURL!);
   await useTool(page, "Options");
   await expect(page.locator(".opts")).toBeVisible();

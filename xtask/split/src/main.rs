@@ -42,6 +42,9 @@ const COMMON_BUNDLES: [(&str, &[&str]); 5] = [
 /// other chunks comes with the page, so that it needs only one file, which nothing else needs.
 const IDLE_CHUNK: &str = "cards";
 
+/// The chunk that loads after [`IDLE_CHUNK`], whose file has what only these two share.
+const SECOND_IDLE_CHUNK: &str = "actions";
+
 fn main() -> Result<()> {
     let esbuild =
         env::args_os().nth(1).context("this program must be run by `cargo xtask build`")?;
@@ -137,7 +140,11 @@ fn group_modules(
 
     let mut files = BTreeMap::<String, Vec<String>>::new();
     for (module, mut chunks) in users {
-        if chunks.len() > 1 && chunks.contains(IDLE_CHUNK) {
+        if chunks.contains(IDLE_CHUNK) {
+            chunks.remove(SECOND_IDLE_CHUNK);
+        }
+        let is_idle = chunks.contains(IDLE_CHUNK) || chunks.contains(SECOND_IDLE_CHUNK);
+        if chunks.len() > 1 && is_idle {
             chunks.insert("page".into());
         }
         let common = COMMON_BUNDLES
@@ -185,9 +192,10 @@ mod tests {
         let dependencies = [
             ("page", "ui all"),
             ("advice", "all sums"),
-            ("share", "ui all sums both gif"),
+            ("share", "ui all sums both gif png"),
             ("run", "both list"),
-            ("cards", "list meter"),
+            ("cards", "list meter state"),
+            ("actions", "gif state dock"),
             ("check", "all"),
         ];
         let dependencies =
@@ -197,11 +205,12 @@ mod tests {
             .map(|(file, it)| format!("{file}: {}", it.join(" ")))
             .collect();
         let expected = [
+            "split_actions.wasm: dock",
             "split_advice.wasm: sums",
-            "split_cards.wasm: meter",
+            "split_cards.wasm: meter state",
             "split_common.wasm: all",
-            "split_page.wasm: list ui",
-            "split_share.wasm: gif",
+            "split_page.wasm: gif list ui",
+            "split_share.wasm: png",
             "split_shared.wasm: both",
         ];
         assert_eq!(files, expected);

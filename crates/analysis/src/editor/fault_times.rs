@@ -119,7 +119,7 @@ fn possible_faults(run: &Resolved) -> Vec<Fault> {
     }
 
     // List client faults before server faults. For each node, list instantaneous faults first: a
-    // click on a server's lane adds that server's first fault, and these need no duration.
+    // fault that moves to a server becomes that server's first fault, and these need no duration.
     faults.compact_sort_by_key(|fault| {
         let node = fault.target.affected_node();
         (matches!(node, Node::Server(_)), node, fault.extent != Extent::Instant)

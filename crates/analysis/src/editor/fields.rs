@@ -2,7 +2,7 @@
 
 use locksim_model::event::Node;
 use locksim_model::{Anchor, ClientId, Duration, Extent, Fault, FaultKind, Start, Target, Time};
-use locksim_params::{Resolved, ranges};
+use locksim_params::Resolved;
 
 use super::fault_times::FaultTimes;
 
@@ -137,15 +137,6 @@ pub fn apply_edit(times: &FaultTimes, index: usize, edit: FaultEdit) -> Resolved
     times.with_fault_replaced(index, fault)
 }
 
-/// Returns the fault to add when the user clicks a node's lane in the diagram.
-pub fn fault_for_click(times: &FaultTimes, target: Node, at: Time) -> Option<Fault> {
-    let fault = available_faults(target, times)
-        .first()?
-        .with_amount(NEW_FAULT_DURATION)
-        .with_start(Start::At(at));
-    times.with_fault(fault).map(|_| fault)
-}
-
 /// Returns the fault to add when the user has not chosen one. The first such fault pauses client A,
 /// and later faults pause client B, each starting 1 s after the previous one. If pauses are not
 /// available, the first available kind of fault is used.
@@ -166,13 +157,6 @@ pub fn next_default_fault(times: &FaultTimes) -> Fault {
     let candidates = (6..).map(|second| pause(ClientId::B, second * 1_000, NEW_FAULT_DURATION));
     let is_new = |fault: &Fault| !times.faults().any(|other| other == fault);
     candidates.into_iter().find(is_new).unwrap_or(pause(ClientId::B, 6_000, NEW_FAULT_DURATION))
-}
-
-/// Returns the start of a fault that the user adds at a playhead. It is the next tenth of a second, so that
-/// it is short to write, and changes nothing that the user has seen.
-pub fn start_at_playhead(now: Time) -> Start {
-    let next = (now + Duration::from_micros(1)).round_up(Duration::from_millis(100));
-    Start::At(next.min(ranges::MAX_FAULT_START))
 }
 
 /// Returns the faults that can target a node.

@@ -7,6 +7,6 @@ mod fields;
 
 pub use fault_times::FaultTimes;
 pub use fields::{
-    FaultEdit, FaultFields, apply_edit, available_faults, fault_fields, fault_for_click,
-    fault_targets, next_default_fault, start_at_playhead, start_options,
+    FaultEdit, FaultFields, apply_edit, available_faults, fault_fields, fault_targets,
+    next_default_fault, start_options,
 };

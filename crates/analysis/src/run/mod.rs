@@ -162,6 +162,21 @@ impl Run {
         }
     }
 
+    /// Shows the job periods from `now` to `until` in full, even if they repeat earlier ones,
+    /// because the reader may act in any of them.
+    pub fn unfold(&mut self, now: Time, until: Time) {
+        let events = &self.trace.events;
+        let [from, to] = [now, until].map(|at| events.partition_point(|event| event.at < at));
+        if self.workload().is_scheduled() {
+            self.repetitions.unfold(from..to);
+        }
+        let current = self.jobs.partition_point(|job| job.due <= now).saturating_sub(1);
+        for job in self.jobs[current..].iter_mut().take_while(|job| job.due < until) {
+            job.is_featured = true;
+            job.is_repeat = false;
+        }
+    }
+
     /// Returns the simulated setup.
     pub fn setup(&self) -> &Setup {
         &self.trace.setup

@@ -1,6 +1,7 @@
 //! Tests the next-step suggestion: its label and the run that it leads to.
 
 use locksim_analysis::Run;
+use locksim_analysis::live::OpenRun;
 use locksim_model::{Duration, OutcomeClass, ServiceKind, Time};
 use locksim_next_step::{Benefit, FollowUp, FollowUpAction, NextStep, button_label, next_step};
 use locksim_params::{Keyword, Query, Resolved};
@@ -8,13 +9,14 @@ use locksim_test_support::menus::menu_columns;
 use locksim_test_support::{
     any_setups, mixed_setups, query_string, resolve_query, run_query, sample, sweep,
 };
-use locksim_view::diagram::live::{LivePause, can_pause, invites_longer_pause, stand_in};
+use locksim_view::diagram::live::{LiveRun, can_pause, invites_longer_pause};
 use locksim_view::diagram::{Placement, Scene};
 
 /// Presses the main button whenever it is prominent, and returns its titles after the reader's pause.
 fn path_to_lesson(mut current: Resolved) -> Vec<String> {
     if can_pause(&Run::of(&current))
-        && let Some(live) = LivePause::new(&Run::of(&stand_in(&current)))
+        && let open = OpenRun::of_scenario(&current)
+        && let Some(live) = LiveRun::of_pause(open.clone(), &Run::of(open.stand_in()))
     {
         current = current.edit(|params| params.pause = live.pause_at(live.duration_ms));
     }
@@ -44,8 +46,10 @@ fn follow_ups(mut current: Resolved) -> Vec<String> {
 fn first_page_leads_through_fencing_the_retry_and_redlock_wherever_a_is_resumed() {
     let expected = "Protect B’s write > Let A try again > What if a clock jumps? > Protect A’s write > Take the lesson";
     assert_eq!(path_to_lesson(Resolved::default()).join(" > "), expected);
-    let stand_in = Run::of(&stand_in(&Resolved::default()));
-    let longest = LivePause::new(&stand_in).expect("the run has a pause").pause_at(f64::MAX);
+    let open = OpenRun::of_scenario(&Resolved::default());
+    let stand_in = Run::of(open.stand_in());
+    let longest =
+        LiveRun::of_pause(open, &stand_in).expect("the run has a pause").pause_at(f64::MAX);
     let pauses = (1..).map(|tenths| Duration::from_millis(100) * tenths);
     for pause in pauses.take_while(|pause| *pause <= longest) {
         let resumed = Resolved::default().edit(|params| params.pause = pause);

@@ -4,7 +4,7 @@
 use super::{CONNECTION_KEYS, KEYS, Key};
 
 /// The names of the controls that do not correspond to a URL parameter.
-pub const EXTRA_CONTROLS: [&str; 3] = ["steps", "tools", "next"];
+pub const EXTRA_CONTROLS: [&str; 4] = ["steps", "tools", "next", "act"];
 
 /// The controls that are shown if the URL has no `controls` parameter.
 const DEFAULT_CONTROLS: [&str; 2] = ["lease", "pause"];

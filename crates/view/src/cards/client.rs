@@ -6,7 +6,7 @@ use locksim_model::event::{LockEndReason, MessageTopic};
 use locksim_model::{Route, ServerId, Setup, WorkloadKind};
 
 use super::Emphasis::{Alert, Quiet};
-use super::{Phrase, Sheet, describe_offset, words};
+use super::{OptionalParts, Phrase, Sheet, describe_offset, words};
 
 /// The card of a client. With three clients, `headline` and `status` have two lines each.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -70,7 +70,12 @@ impl ConnectionState {
 }
 
 impl ClientCard {
-    pub(super) fn of(client: &ClientState, snapshot: &Snapshot, setup: &Setup) -> ClientCard {
+    pub(super) fn of(
+        client: &ClientState,
+        snapshot: &Snapshot,
+        setup: &Setup,
+        parts: OptionalParts,
+    ) -> ClientCard {
         let workload = setup.workload.kind();
         ClientCard {
             condition: match (client.exit, client.activity) {
@@ -84,7 +89,7 @@ impl ClientCard {
             belief: client.belief,
             headline: words::headline(client, snapshot, workload),
             status: words::status(client, snapshot, workload),
-            clock: clock(client, setup),
+            clock: parts.has_client_clocks.then(|| clock(client, setup)),
             copy: Sheet::held_by(client, workload),
             to_service: service_connection(client, snapshot, setup),
             to_storage: client
@@ -95,20 +100,12 @@ impl ClientCard {
     }
 }
 
-/// Says how far a client's clock is off. Returns `None` if no fault adjusts any client's clock.
-fn clock(client: &ClientState, setup: &Setup) -> Option<Phrase> {
-    let has_clock_fault = setup
-        .faults
-        .iter()
-        .any(|fault| fault.kind.is_clock_change() && fault.target.client().is_some());
-    if !has_clock_fault {
-        return None;
-    }
-
-    Some(match describe_offset(client.clock, setup) {
+/// Says how far a client's clock is off.
+fn clock(client: &ClientState, setup: &Setup) -> Phrase {
+    match describe_offset(client.clock, setup) {
         Some(offset) => Alert.of(format!("clock {offset}")),
         None => Quiet.of("clock on time"),
-    })
+    }
 }
 
 fn service_connection(client: &ClientState, snapshot: &Snapshot, setup: &Setup) -> Connection {

@@ -1,6 +1,5 @@
 //! The words on the card of the lock service.
 
-use locksim_analysis::Run;
 use locksim_analysis::run::Failover;
 use locksim_analysis::snapshot::{
     EndedLock, FailoverPhase, LeaseState, LockState, ServerState, ServiceState,
@@ -10,7 +9,7 @@ use locksim_model::service::LeaseClock;
 use locksim_model::{ClientId, Duration, ServerId, Setup};
 
 use super::Emphasis::{Alert, Quiet};
-use super::{Phrase, describe_offset, format_tenths};
+use super::{OptionalParts, Phrase, describe_offset, format_tenths};
 use crate::diagram::text_width;
 use crate::text::{labels, server_name, service_name, service_text};
 
@@ -55,11 +54,15 @@ pub struct ServerTile {
 }
 
 impl LockCard {
-    pub(super) fn of(service: &ServiceState, run: &Run, is_over: bool) -> LockCard {
-        let setup = run.setup();
-        let tiles = match run.failover() {
+    pub(super) fn of(
+        service: &ServiceState,
+        setup: &Setup,
+        parts: OptionalParts,
+        is_over: bool,
+    ) -> LockCard {
+        let tiles = match parts.failover {
             Some(failover) => failover_tiles(service, &failover),
-            None if setup.servers() > 1 => key_tiles(service, setup, is_over),
+            None if setup.servers() > 1 => key_tiles(service, setup, parts, is_over),
             None => Vec::new(),
         };
         LockCard { service: condition(service, setup), meter: meter(service, setup), tiles }
@@ -176,8 +179,12 @@ fn describe_past_owners(owners: &[ClientId], width: f64) -> String {
 
 /// Returns a tile for each server. Once the run `is_over`, a free one recalls its keys, because those
 /// explain the outcome.
-fn key_tiles(service: &ServiceState, setup: &Setup, is_over: bool) -> Vec<ServerTile> {
-    let has_labels = setup.faults.iter().any(|fault| fault.target.server().is_some());
+fn key_tiles(
+    service: &ServiceState,
+    setup: &Setup,
+    parts: OptionalParts,
+    is_over: bool,
+) -> Vec<ServerTile> {
     let tile_width = TILES_WIDTH / f64::from(setup.servers());
     let label = |id: ServerId, server: &ServerState| {
         let emphasis = if server.clock.forward == server.clock.backward { Quiet } else { Alert };
@@ -196,7 +203,7 @@ fn key_tiles(service: &ServiceState, setup: &Setup, is_over: bool) -> Vec<Server
             }
             None => Quiet.of("free"),
         };
-        let label = if has_labels { Some(label(id, server)) } else { None };
+        let label = if parts.has_server_names { Some(label(id, server)) } else { None };
         ServerTile { owner: server.key, past_owners, content, label }
     };
     servers(service).map(tile).collect()

@@ -15,8 +15,9 @@ pub use client::{ClientCard, Connection, ConnectionState, ProcessState};
 pub use flights::{Flights, FlyingCopy, Pose};
 pub use lock::{LockCard, Meter, ServerTile};
 use locksim_analysis::Run;
+use locksim_analysis::run::Failover;
 use locksim_analysis::snapshot::{ClockOffset, Moment, Snapshot};
-use locksim_model::{Duration, Setup};
+use locksim_model::{Duration, Fault, Setup};
 pub use sheet::{Line, LineState, Sheet};
 pub use storage::StorageCard;
 
@@ -26,6 +27,33 @@ const MAX_CLIENTS: usize = 3;
 /// Returns whether the state view can show a run of `setup`.
 pub fn has_cards(setup: &Setup) -> bool {
     setup.client_ids().count() <= MAX_CLIENTS
+}
+
+/// The parts that the cards have only if a fault needs them. A played run keeps those that it starts with,
+/// so that an action changes neither the size of a card nor its past.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct OptionalParts {
+    /// The failover whose two servers get a tile each.
+    failover: Option<Failover>,
+    has_server_names: bool,
+    has_client_clocks: bool,
+}
+
+impl OptionalParts {
+    /// Returns the parts that `run` needs. One that awaits the reader's faults reserves them.
+    pub fn of(run: &Run) -> OptionalParts {
+        let faults = &run.setup().faults;
+        let is_reserved = run.params().awaits_faults();
+        let changes_client_clock =
+            |fault: &Fault| fault.kind.is_clock_change() && fault.target.client().is_some();
+        OptionalParts {
+            failover: run.failover(),
+            has_server_names: is_reserved
+                || faults.iter().any(|fault| fault.target.server().is_some()),
+            has_client_clocks: faults.iter().any(changes_client_clock)
+                || (is_reserved && run.setup().profile().uses_client_clocks()),
+        }
+    }
 }
 
 /// The content of all cards at one instant.
@@ -42,13 +70,18 @@ pub struct Cards {
 impl Cards {
     /// Returns the cards for a moment of a run that [has cards](has_cards).
     pub fn at(run: &Run, moment: impl Into<Moment>) -> Cards {
+        Cards::with_parts(run, moment, OptionalParts::of(run))
+    }
+
+    /// Returns the cards like [`Cards::at`], but with these optional parts.
+    pub fn with_parts(run: &Run, moment: impl Into<Moment>, parts: OptionalParts) -> Cards {
         let moment = moment.into();
         let snapshot = &Snapshot::of(run, moment);
         let is_over = moment.at >= run.end && moment.pending_event.is_none();
         let setup = run.setup();
-        let client = |client| ClientCard::of(client, snapshot, setup);
+        let client = |client| ClientCard::of(client, snapshot, setup, parts);
         Cards {
-            lock: LockCard::of(&snapshot.service, run, is_over),
+            lock: LockCard::of(&snapshot.service, setup, parts, is_over),
             clients: snapshot.clients.iter().map(client).collect(),
             storage: StorageCard::of(&snapshot.storage, setup),
         }

@@ -80,7 +80,7 @@ impl TimeAxis {
         let axis = if scale >= min_scale(runs, width) && lease <= end * MAX_LEASE_RATIO {
             TimeAxis::with_breaks(&[], scale, width)
         } else {
-            TimeAxis::fit_to_width(runs, end, width)
+            TimeAxis::fit_to_width(runs, &displayed_end, width)
         };
         match runs.iter().find_map(|run| run.grant_to_failover()) {
             Some(span) => axis.magnifying(span),
@@ -91,6 +91,11 @@ impl TimeAxis {
     /// Creates an axis without breaks for a run that ends at `end`.
     pub fn linear(end: Time, width: f64) -> TimeAxis {
         TimeAxis::with_breaks(&[], usable_width(width) / seconds(end), width)
+    }
+
+    /// Creates an axis that covers `run` up to `end`, with breaks where it needs them.
+    pub fn up_to(run: &Run, end: Time, width: f64) -> TimeAxis {
+        TimeAxis::fit_to_width(&[run], &|_| end, width)
     }
 
     /// Returns this axis with room for the messages within `span`, if it has too little.
@@ -116,8 +121,9 @@ impl TimeAxis {
         TimeAxis::with_fixed_segments(fixed, scale, self.width)
     }
 
-    /// Creates an axis that covers `end` seconds with as few breaks as possible.
-    fn fit_to_width(runs: &[&Run], end: f64, width: f64) -> TimeAxis {
+    /// Creates an axis that covers each run up to its end, with as few breaks as possible.
+    fn fit_to_width(runs: &[&Run], end_of: &dyn Fn(&Run) -> Time, width: f64) -> TimeAxis {
+        let end = runs.iter().map(|run| seconds(end_of(run))).fold(0.0, f64::max);
         let available = usable_width(width);
         let needed = min_scale(runs, width);
         if available / end >= needed {
@@ -125,7 +131,7 @@ impl TimeAxis {
         }
 
         let tenure_scale = min_scale_for_tenures(runs, width);
-        let gaps = gaps_between_events(runs);
+        let gaps = gaps_between_events(runs, end_of);
         let mut breaks = Vec::new();
         let mut scale = available / end;
         let mut compressed = end / 1.5;
@@ -335,17 +341,17 @@ fn min_compressed_width(runs: &[&Run], has_spare_width: bool) -> f64 {
 }
 
 /// Returns the start and end of each gap between the visible events of the runs, in seconds.
-fn gaps_between_events(runs: &[&Run]) -> Vec<(f64, f64)> {
-    let mut times: Vec<Time> = runs.iter().flat_map(|run| visible_event_times(run)).collect();
+fn gaps_between_events(runs: &[&Run], end_of: &dyn Fn(&Run) -> Time) -> Vec<(f64, f64)> {
+    let mut times: Vec<Time> =
+        runs.iter().flat_map(|run| visible_event_times(run, end_of(run))).collect();
     times.compact_sort();
     times.dedup();
     let times: Vec<f64> = times.into_iter().map(seconds).collect();
     times.windows(2).map(|pair| (pair[0], pair[1])).collect()
 }
 
-/// Returns the times of all events that appear in the diagram.
-fn visible_event_times(run: &Run) -> Vec<Time> {
-    let end = displayed_end(run);
+/// Returns the times of all events that appear in a diagram that ends at `end`.
+fn visible_event_times(run: &Run, end: Time) -> Vec<Time> {
     let mut times = vec![Time::ZERO, end];
     for tenure in &run.tenures {
         times.extend([tenure.span.from, tenure.lease_expired_at, tenure.span.to]);

@@ -16,6 +16,9 @@ impl Scene {
     /// Returns the scene for `spec`, or `None` if computing it would cause a noticeable delay. In
     /// that case, use a [`PendingScene`].
     pub fn try_quick(spec: SceneSpec, placement: Placement) -> Option<Scene> {
+        if spec.played_from.is_some() {
+            return Scene::try_with(spec, placement, |_| Some(Verdict::pending()));
+        }
         Scene::try_with(spec, placement, |run| quick_verdict(run, explain_within))
     }
 
@@ -90,7 +93,7 @@ impl PendingScene {
     ) -> Option<Scene> {
         let to_run =
             |(run, recording): (Resolved, Recording)| Run::from_trace(&run, recording.finish());
-        let run = self.spec.apply_client_view(to_run((self.spec.primary, self.primary)));
+        let run = self.spec.to_shown(to_run((self.spec.primary, self.primary)));
         let other = self.spec.compared.zip(self.compared).map(to_run);
         let Verdicts { primary, compared } = evaluate(&run, other.as_ref())?;
         let compared = other.zip(compared).map(|(run, verdict)| ComparedRun { run, verdict });

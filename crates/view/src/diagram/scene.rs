@@ -3,6 +3,7 @@
 use std::sync::OnceLock;
 
 use locksim_analysis::explanation::{Explanation, Tone};
+use locksim_analysis::live::OpenRun;
 use locksim_analysis::run::Interval;
 use locksim_analysis::{Run, explain};
 use locksim_model::engine::StepBudget;
@@ -55,6 +56,9 @@ pub struct SceneSpec {
     pub primary: Resolved,
     /// The parameters of the comparison run, if any.
     pub compared: Option<Resolved>,
+    /// The time of the latest action, if the primary run is the stand-in of a played run. It then gets no
+    /// verdict.
+    pub played_from: Option<Time>,
     /// Whether to show only what client A knows.
     pub is_client_view: bool,
     /// Whether a figure shows more of the verdict than its headline.
@@ -76,6 +80,7 @@ impl SceneSpec {
         SceneSpec {
             primary: *query.run(),
             compared: if may_compare { query.compared().copied() } else { None },
+            played_from: None,
             is_client_view,
             has_explanation: query.view.explanation,
             has_state_view: query.view.state && !query.view.present,
@@ -84,9 +89,19 @@ impl SceneSpec {
         }
     }
 
-    /// If the client view is enabled, removes the events that client A cannot see, so that the page
-    /// cannot reveal them.
-    pub(super) fn apply_client_view(&self, run: Run) -> Run {
+    /// Returns the spec that shows the stand-in of `open` instead of the primary run.
+    #[must_use]
+    pub fn with_stand_in(self, open: &OpenRun) -> SceneSpec {
+        let played_from = if open.is_played() { Some(open.acted_at()) } else { None };
+        SceneSpec { primary: *open.stand_in(), played_from, ..self }
+    }
+
+    /// Returns the primary run as it is shown. The client view lacks the events that client A cannot see,
+    /// so that the page cannot reveal them, and a played run folds only the periods that have passed.
+    pub(super) fn to_shown(self, mut run: Run) -> Run {
+        if let Some(now) = self.played_from {
+            run.unfold(now, Time::ZERO + self.primary.setup().min_duration);
+        }
         if self.is_client_view { run.client_view() } else { run }
     }
 
@@ -169,6 +184,9 @@ pub enum Markers {
 pub struct SceneOptions<'a> {
     /// The diagram width, in pixels.
     pub width: f64,
+    /// The scale at which the page shows the diagram, up to 1. The diagram is wider to make up for it, but
+    /// keeps the layout of `width`.
+    pub scale: f64,
     /// The time axis. During a drag, [`HandleDrag::axis`] is used instead.
     pub axis: &'a TimeAxis,
     /// The playback position, or `None` to show the whole run.
@@ -194,6 +212,7 @@ impl<'a> SceneOptions<'a> {
     pub fn new(width: f64, axis: &'a TimeAxis) -> SceneOptions<'a> {
         SceneOptions {
             width,
+            scale: 1.0,
             axis,
             playhead: None,
             handles: &[],
@@ -229,8 +248,9 @@ impl Scene {
         Scene::from_spec(&SceneSpec::of(query), placement)
     }
 
-    fn from_spec(spec: &SceneSpec, placement: Placement) -> Scene {
-        let run = spec.apply_client_view(Run::of(&spec.primary));
+    /// Creates the scene for a spec, blocking until it is complete.
+    pub fn from_spec(spec: &SceneSpec, placement: Placement) -> Scene {
+        let run = spec.to_shown(Run::of(&spec.primary));
         let verdict = full_verdict(&run);
         let compared = spec.compared.as_ref().map(Run::of);
         let compared = compared.map(|run| ComparedRun { verdict: full_verdict(&run), run });
@@ -298,6 +318,11 @@ impl Scene {
         DrawOptions { raises_axis, names: Some(&self.names), ..DrawOptions::new(width, layout) }
     }
 
+    /// Returns the height of the primary run's diagram at a width, in pixels.
+    pub fn height(&self, width: f64) -> f64 {
+        Lanes::new(&self.run, &self.draw_options(width)).height
+    }
+
     /// Returns the time axis to use when no handle is being dragged.
     pub fn axis(&self, width: f64) -> TimeAxis {
         self.shared_axis(None, width)
@@ -352,6 +377,7 @@ impl Scene {
             handles: options.handles,
             drag: options.drag.map(|drag| (drag.handle, drag.duration)),
             loss_intervals: &losses,
+            width: options.width / options.scale,
             ..self.draw_options(options.width)
         };
         draw(&self.run, &draw_options)

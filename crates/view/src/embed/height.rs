@@ -33,6 +33,9 @@ const SPACING: usize = 22;
 /// The height of the state view's toggle, the main button, and another line for a live caption.
 const STATE_CONTROLS: usize = 88;
 
+/// The height of the row for the actions, and of another line for a live caption.
+const ACTION_ROW: usize = 80;
+
 /// The height of a row of buttons, with its margin.
 const BUTTON_ROW: usize = 52;
 
@@ -178,7 +181,8 @@ impl Figure<'_> {
         let toolbar =
             rows.iter().find(|(name, _)| view.controls.has(name)).map_or(0, |(_, height)| *height);
         let map = if self.query.shows_map() { map_height(self.query.run().setup()) } else { 0 };
-        next + state + toolbar + map
+        let actions = if view.controls.has("act") { ACTION_ROW } else { 0 };
+        next + state + actions + toolbar + map
     }
 }
 

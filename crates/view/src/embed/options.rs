@@ -220,7 +220,7 @@ mod tests {
             query_for(EditScope::Sentence),
             "controls=service,scenario,storage,fence-reads,lease,pause"
         );
-        assert!(query_for(EditScope::Everything).ends_with("pause,steps,tools,next"));
+        assert!(query_for(EditScope::Everything).ends_with("pause,steps,tools,next,act"));
     }
 
     #[test]

@@ -2,11 +2,11 @@
 
 use locksim_analysis::editor::{FaultFields, FaultTimes, available_faults};
 use locksim_model::event::Node;
-use locksim_model::{Anchor, ClientId, Extent, Fault, Setup, Time};
+use locksim_model::{Anchor, ClientId, Extent, Setup};
 use locksim_params::{Resolved, Scenario};
 
 use super::faults::{anchor_clause, fault_clause, fault_option_label};
-use super::phrases::{format_duration, join_clauses};
+use super::phrases::join_clauses;
 
 /// Returns the name of a fault's target, capitalized for the start of a sentence.
 pub fn target_name(target: Node, setup: &Setup) -> String {
@@ -39,12 +39,6 @@ pub fn amount_prefix(fault: &FaultFields) -> &'static str {
         Extent::By(_) => " by ",
         Extent::Instant | Extent::Forever => "",
     }
-}
-
-/// Describes the fault that clicking the diagram would add at time `at`.
-pub fn click_hint(fault: &Fault, at: Time, setup: &Setup) -> String {
-    let target = target_name(fault.target.affected_node(), setup);
-    format!("{target} {} at {}", fault_option_label(fault), format_duration(at.since(Time::ZERO)))
 }
 
 /// Returns the notice on the user's own faults that a change of the settings has made impossible, if any.

@@ -1,4 +1,4 @@
-//! The captions of a live pause. None of them says how long the pause lasts, or what follows it.
+//! The captions about a pause that the reader ends. None of them says how long it lasts, or what follows it.
 
 use locksim_analysis::Run;
 use locksim_model::{ClientId, RenewalPolicy, Setup, Time};
@@ -34,17 +34,17 @@ pub fn start_caption(run: &Run, at: Time) -> String {
     format!("Client A {done} and is now paused.")
 }
 
-/// Says why A's lease drains.
-pub fn draining_caption(setup: &Setup) -> &'static str {
-    match setup.clients[ClientId::A].renewal {
-        RenewalPolicy::Never => "Its lease keeps running during the pause.",
+/// Says why the lease of the paused `holder` drains.
+pub fn draining_caption(holder: ClientId, setup: &Setup) -> String {
+    match setup.clients[holder].renewal {
+        RenewalPolicy::Never => "Its lease keeps running during the pause.".into(),
         RenewalPolicy::UntilWrite | RenewalPolicy::Always => {
-            "While paused, A cannot renew its lease."
+            format!("While paused, {holder} cannot renew its lease.")
         }
     }
 }
 
-/// Says why A's lease expires.
+/// Says why the lease of a paused client expires.
 pub fn expiry_caption(setup: &Setup) -> String {
     let profile = setup.profile();
     let judge = if profile.is_timed_by_waiters() {

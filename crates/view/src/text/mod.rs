@@ -4,6 +4,7 @@
 //! The step log and the captions narrate the same events in two styles (see [`describe_event`]).
 //! They share their vocabulary with the [`verdict()`] and the [`labels`].
 
+pub mod actions;
 pub mod assumption;
 pub mod comparison;
 pub mod editor;
@@ -18,6 +19,7 @@ pub mod map;
 mod names;
 mod participants;
 mod phrases;
+pub(crate) mod played;
 mod precision;
 pub mod quiz;
 pub mod search;

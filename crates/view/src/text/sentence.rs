@@ -36,6 +36,24 @@ pub struct MenuOption {
     pub label: String,
 }
 
+impl MenuOption {
+    /// The keyword of the entry in the scenario menu that starts a played run. No URL has it.
+    pub const BREAK_THINGS: &str = "break";
+}
+
+/// Returns the entries of the scenario menu where the reader can act, and the keyword of the current one.
+pub fn scenario_options_with_actions(run: &Resolved) -> (Vec<MenuOption>, &'static str) {
+    let mut options = Field::Scenario.options(run).unwrap_or_default();
+    let mut current = run.params().scenario.keyword();
+    if run.params().awaits_faults() {
+        options.retain(|option| option.keyword != current);
+        current = MenuOption::BREAK_THINGS;
+    }
+    options
+        .push(MenuOption { keyword: MenuOption::BREAK_THINGS, label: "you break things".into() });
+    (options, current)
+}
+
 /// The words that go with a field.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Clause {

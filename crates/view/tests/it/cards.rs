@@ -13,13 +13,13 @@ use locksim_test_support::{
 use locksim_view::cards::{
     Cards, Emphasis, Flights, Line, LineState, Phrase, ProcessState, Sheet, has_cards,
 };
-use locksim_view::diagram::live::{LivePause, can_pause, stand_in};
+use locksim_view::diagram::live::can_pause;
 use locksim_view::diagram::{
     ColorRole, DrawOptions, Keyframe, Layout, Playhead, Scene, Shape, axis, draw, palette::Shade,
     select_keyframes, text_width,
 };
 
-use crate::support::menus::menu_runs;
+use crate::support::{live_pause, menus::menu_runs};
 use crate::support::{story_of, verdict_of};
 
 fn runs() -> impl Iterator<Item = Run> {
@@ -415,8 +415,7 @@ fn caption_does_not_precede_its_result() {
             story.playhead_at(ms, &axis)
         });
         if can_pause(&run) {
-            let run = Run::of(&stand_in(&run.resolved));
-            let live = LivePause::new(&run).expect("the stand-in reaches its pause");
+            let (run, live) = live_pause(&run.resolved);
             assert_captions_follow_results(&run, select_keyframes(&run), live.duration_ms, |ms| {
                 live.playhead_at(ms)
             });

@@ -7,23 +7,21 @@ use locksim_analysis::snapshot::Snapshot;
 use locksim_model::{Duration, Event, EventKind, Outcome, ServiceKind, Time, WorkloadKind};
 use locksim_params::{Keyword as _, Params, Resolved, Scenario};
 use locksim_test_support::{mixed_setups, resolve_query, sample, sweep};
-use locksim_view::diagram::live::{LivePause, can_pause, invites_longer_pause, stand_in};
-use locksim_view::diagram::{
-    DrawOptions, Layout, Placement, Shape, TimeAxis, axis, draw, reading_ms,
-};
+use locksim_view::diagram::live::{LiveRun, can_pause, invites_longer_pause};
+use locksim_view::diagram::{DrawOptions, Layout, Placement, Shape, axis, draw, reading_ms};
 
-use crate::support::story_of;
+use crate::support::{live_pause, story_of};
 
 /// The run of a stand-in, with its pace.
 struct Paused {
     run: Run,
-    live: LivePause,
+    live: LiveRun,
 }
 
 impl Paused {
     fn new(run: &Resolved) -> Paused {
-        let run = Run::of(&stand_in(run));
-        Paused { live: LivePause::new(&run).expect("the stand-in reaches its pause"), run }
+        let (run, live) = live_pause(run);
+        Paused { run, live }
     }
 
     fn of(query: &str) -> Paused {
@@ -46,7 +44,7 @@ impl Paused {
 
     /// Returns the playback time of the latest event up to `ms`.
     fn last_event_ms(&self, ms: f64) -> f64 {
-        let mut clock = self.live.clock();
+        let mut clock = self.live.clock(0.0);
         while clock.position_ms(false) < ms.min(self.live.duration_ms) {
             clock.tick(ms - clock.position_ms(false));
         }
@@ -86,8 +84,8 @@ fn random_pauses() -> impl Iterator<Item = Paused> {
         .map(|run| Paused::new(&run))
 }
 
-/// Returns the events up to `at`, without the pause's duration and the polls that can be skipped.
-fn history(run: &Run, at: Time) -> Vec<Event> {
+/// Returns the events up to `at`, without the durations of faults and the polls that can be skipped.
+pub fn history(run: &Run, at: Time) -> Vec<Event> {
     let mut requesters = Vec::new();
     let comparable = |event: &Event| match event.kind {
         EventKind::LockRequested if requesters.contains(&event.actor) => None,
@@ -97,6 +95,9 @@ fn history(run: &Run, at: Time) -> Vec<Event> {
         }
         EventKind::Paused { .. } => {
             Some(Event { kind: EventKind::Paused { duration: Duration::ZERO }, ..*event })
+        }
+        EventKind::Partitioned { server, .. } => {
+            Some(Event { kind: EventKind::Partitioned { server, duration: None }, ..*event })
         }
         EventKind::PollingSkipped { .. } | EventKind::AcquireFailed { .. } => None,
         _ => Some(*event),
@@ -130,7 +131,7 @@ fn no_caption_or_label_depends_on_the_duration_of_the_stand_in() {
         let longer = paused.run.resolved.edit(|params| params.pause += Duration::from_secs(7));
         let longer = Run::of(&longer);
         let width = axis(&[&paused.run], 900.0, Layout::Wide).width();
-        let axis = TimeAxis::linear(paused.live.horizon, width);
+        let axis = paused.live.horizon.axis(&paused.run, width);
         for ms in paused.presses() {
             let playhead = paused.live.playhead_at(ms);
             assert!(!playhead.caption.contains("pauses for"), "{link}");
@@ -148,7 +149,7 @@ fn no_caption_or_label_depends_on_the_duration_of_the_stand_in() {
     }
 }
 
-fn labels(shapes: Vec<Shape>) -> Vec<String> {
+pub fn labels(shapes: Vec<Shape>) -> Vec<String> {
     let content = |shape| if let Shape::Text(text) = shape { Some(text.content) } else { None };
     shapes.into_iter().filter_map(content).collect()
 }
@@ -161,7 +162,7 @@ fn lease_is_not_drawn_as_expired_while_its_holder_can_still_keep_it() {
     let (resumed, playhead) = (paused.resumed(ms), paused.live.playhead_at(ms));
     assert!(resumed.first_attempts[0].lock_lost_at.is_none());
     let axis =
-        TimeAxis::linear(paused.live.horizon, axis(&[&resumed], 900.0, Layout::Wide).width());
+        paused.live.horizon.axis(&paused.run, axis(&[&resumed], 900.0, Layout::Wide).width());
     let defaults = DrawOptions::new(900.0, Layout::Wide);
     let options = DrawOptions { axis: Some(&axis), playhead: Some(&playhead), ..defaults };
     let bars = |run| {
@@ -237,7 +238,7 @@ fn lease_drains_while_two_captions_are_read_whatever_its_duration() {
 fn reader_who_waits_sees_the_loss_within_22_seconds_and_on_the_same_axis() {
     let paused = Paused::of("");
     let run = paused.resumed(f64::MAX);
-    let (story, axis) = (story_of(&run), TimeAxis::linear(paused.live.horizon, 500.0));
+    let (story, axis) = (story_of(&run), paused.live.horizon.axis(&paused.run, 500.0));
     assert!(run.last_lost_update().is_some() && run.end < axis.end());
     let resumed_at = run.scenario_pause().expect("the run has a pause").to;
     let [resume, loss] = [story.first_from(resumed_at), story.before_decisive_write() + 1]

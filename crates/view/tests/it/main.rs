@@ -8,6 +8,7 @@ mod exports;
 mod labels;
 mod live;
 mod pace;
+mod played;
 mod player;
 mod support;
 mod text;

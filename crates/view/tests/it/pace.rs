@@ -5,15 +5,15 @@ use std::ops::Range;
 use locksim_analysis::Run;
 use locksim_params::{Quiz, QuizSubject};
 use locksim_test_support::{mixed_setups, resolve_query, sample, sweep};
-use locksim_view::diagram::live::{LivePause, can_pause, stand_in};
+use locksim_view::diagram::live::can_pause;
 use locksim_view::diagram::{
     Keyframe, Layout, PlaybackClock, Question, Scene, Shape, Story, TimeAxis, animation_frames,
     axis, reading_ms,
 };
 use locksim_view::text::check_introduction;
 
-use crate::support::menus::menu_runs;
 use crate::support::{lesson_queries, story_of, verdict_of};
+use crate::support::{live_pause, menus::menu_runs};
 
 /// The duration of a frame in milliseconds. It divides no reading time.
 const FRAME_MS: f64 = 47.0;
@@ -97,9 +97,9 @@ fn each_caption_stays_for_its_reading_time_wherever_playback_starts_and_ends() {
 #[test]
 fn each_caption_of_a_live_pause_stays_for_its_reading_time() {
     for run in runs().filter(can_pause) {
-        let live = LivePause::new(&Run::of(&stand_in(&run.resolved))).expect("the run has a pause");
+        let (_, live) = live_pause(&run.resolved);
         for reduces_motion in [false, true] {
-            let positions = positions(live.clock(), reduces_motion, Some(live.duration_ms));
+            let positions = positions(live.clock(0.0), reduces_motion, Some(live.duration_ms));
             let captions = positions.iter().map(|&ms| live.playhead_at(ms).caption);
             assert_readable(captions, &run.resolved.print());
         }

@@ -2,28 +2,29 @@
 
 use std::sync::{Arc, LazyLock};
 
-use locksim_analysis::Run;
+use locksim_analysis::live::Machine;
 use locksim_params::Resolved;
 use locksim_test_support::seeded;
 use locksim_view::diagram::Scene;
-use locksim_view::diagram::live::{LivePause, stand_in};
+use locksim_view::diagram::live::LiveRun;
 use locksim_view::player::Input::{self, *};
-use locksim_view::player::Motion::{Playing, Stepping};
+use locksim_view::player::Motion::{Playing, Stepping, Stopped};
 use locksim_view::player::{Phase, Player, Viewing};
 use proptest::prelude::*;
 use proptest::sample::select;
 
-static LIVE: LazyLock<Arc<LivePause>> = LazyLock::new(|| {
-    let run = Run::of(&stand_in(&Resolved::default()));
-    LivePause::new(&run).expect("the default run has a pause").into()
-});
+use crate::played::Session;
+use crate::support::live_pause;
+
+static LIVE: LazyLock<Arc<LiveRun>> = LazyLock::new(|| live_pause(&Resolved::default()).1.into());
 
 const INTRODUCTION: &str = "Storage now checks something.";
 
 /// Returns the inputs of a live pause that the reader ends after one second.
 fn short_pause() -> Vec<Input> {
     let ready = RunReady { from: 300.0, is_early: true };
-    vec![PauseClient, StandInReady(LIVE.clone()), Advance(1_000.0), ResumeClient, ready]
+    let pause = Prepare(LIVE.open.clone().into());
+    vec![pause, StandInReady(LIVE.clone(), Playing), Advance(1_000.0), ResumeClient, ready]
 }
 
 /// Returns the commands that are about the run in the URL.
@@ -39,7 +40,7 @@ fn commands() -> Vec<Input> {
         Play(50.0, Playing),
         Introduce(50.0, INTRODUCTION),
         Stop,
-        CancelPause,
+        LeaveLiveRun,
     ]
 }
 
@@ -68,23 +69,23 @@ proptest! {
         for input in inputs {
             let Some(next) = player.after(input.clone()) else { continue };
             match input {
-                PauseClient => reserved_entries += 1,
+                Prepare(_) => reserved_entries += 1,
                 EndReservation => reserved_entries -= 1,
                 ChangeRun => prop_assert_eq!((next.viewing(), next.horizon()), (Viewing::Unplayed, None)),
                 Advance(to) if player.is_live() => prop_assert_eq!(next.is_moving(), to < LIVE.duration_ms),
                 Advance(_) => prop_assert!(player.is_moving()),
-                StandInReady(_) => prop_assert_eq!(player.phase(), &Phase::Preparing),
+                StandInReady(..) => prop_assert!(matches!(player.phase(), Phase::Preparing(_)), "{player:?}"),
                 RunReady { .. } => prop_assert!(player.is_live() && !player.awaits_resume()),
                 _ => {}
             }
-            prop_assert_eq!(next.is_live() && !player.is_live(), matches!(input, PauseClient));
+            prop_assert_eq!(next.is_live() && !player.is_live(), matches!(input, Prepare(_)));
             player = next;
             // The page goes back from an entry that no edit has taken.
             if player.has_unused_entry() {
                 (player, reserved_entries) = (after(&player, &[EndReservation]), reserved_entries - 1);
             }
             match player.phase() {
-                Phase::Preparing | Phase::Paused(..) => prop_assert_eq!(reserved_entries, 1),
+                Phase::Preparing(_) | Phase::Live(..) => prop_assert_eq!(reserved_entries, 1),
                 Phase::Resuming(..) => prop_assert_eq!(player.viewing(), Viewing::Played),
                 _ => prop_assert_eq!(reserved_entries, 0),
             }
@@ -122,7 +123,7 @@ fn end_of_the_reservation_cancels_a_pause_only_before_the_press() {
 fn story_advances_until_it_is_stopped() {
     let player = after(
         &Player::default(),
-        &[Play(0.0, Playing), CancelPause, Advance(5.0), Stop, Advance(9.0)],
+        &[Play(0.0, Playing), LeaveLiveRun, Advance(5.0), Stop, Advance(9.0)],
     );
     assert_eq!((player.elapsed(), player.viewing()), (Some(5.0), Viewing::Played));
 }
@@ -156,4 +157,37 @@ fn introduction_outlasts_a_stop_and_ends_with_any_movement() {
     for input in [Advance(50.0), Seek(50.0), ShowWholeRun, ChangeRun] {
         assert_eq!(after(&playing, &[input]).introduction(), None);
     }
+}
+
+#[test]
+fn selection_needs_a_playhead_stops_the_clock_and_ends_with_any_command() {
+    let select = Select(Machine::Service);
+    assert_eq!(Player::default().after(select.clone()), None);
+
+    for start in [vec![Play(50.0, Playing)], short_pause()[..2].to_vec()] {
+        let selected = after(&after(&Player::default(), &start), std::slice::from_ref(&select));
+        assert_eq!((selected.selection(), selected.is_moving()), (Some(Machine::Service), false));
+        for command in commands().into_iter().filter(|it| selected.after(it.clone()).is_some()) {
+            assert_eq!(after(&selected, &[command]).selection(), None);
+        }
+        let restored = after(&Player::default(), &[Restore(Box::new(selected.clone()))]);
+        assert_eq!(restored, after(&selected, &[Deselect]));
+    }
+}
+
+#[test]
+fn played_clock_stops_and_runs_on_without_a_reserved_entry() {
+    let live = Arc::new(Session::invited("scenario=custom&work=3").live);
+    let start = [Prepare(live.open.clone().into()), StandInReady(live.clone(), Stopped)];
+    let waiting = after(&Player::default(), &start);
+    assert!(waiting.is_played() && !waiting.is_moving() && !waiting.awaits_resume());
+    assert_eq!(waiting.after(EndReservation), None);
+    assert_eq!(waiting.after(ResumeClient), None);
+
+    let running = after(&waiting, &[SetClock(live.start_ms, Playing)]);
+    assert_eq!(after(&running, &[Stop]), waiting);
+    let ended = after(&running, &[Advance(f64::MAX)]);
+    assert!(ended.has_live_clock_stopped() && !ended.wants_more());
+    assert!(after(&ended, &[SetClock(live.duration_ms, Playing)]).wants_more());
+    assert_eq!(after(&ended, &[ShowWholeRun]).viewing(), Viewing::Played);
 }

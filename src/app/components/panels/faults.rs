@@ -6,11 +6,12 @@ mod search;
 use leptos::prelude::*;
 use locksim_analysis::editor::{
     FaultEdit, FaultFields, FaultTimes, apply_edit, fault_fields, fault_targets,
-    next_default_fault, start_at_playhead, start_options,
+    next_default_fault, start_options,
 };
+use locksim_analysis::live::next_short_time;
 use locksim_model::event::Node;
 use locksim_model::search::Bounds;
-use locksim_model::{Duration, Extent, Fault, Time};
+use locksim_model::{Duration, Extent, Fault, Start, Time};
 use locksim_params::{Resolved, Value, ValueKind, faults, ranges};
 use locksim_view::course::FaultControls;
 use locksim_view::text::editor::{amount_prefix, anchor_label, fault_option_labels, target_name};
@@ -45,6 +46,13 @@ impl Editor {
     /// Changes one field of the fault at `index`.
     fn edit(self, change: Change, index: usize, edit: FaultEdit) {
         self.apply(change, self.times.with_untracked(|times| apply_edit(times, index, edit)));
+    }
+
+    /// Scrolls to the row at `index` once the diagram has the lanes for its fault, which can push it behind
+    /// the pinned diagram. A figure must not scroll its host page.
+    fn keep_row_in_view(index: usize) {
+        let row = format!(".workbench .faults > li:nth-child({})", index + 1);
+        request_animation_frame(move || browser::scroll_into_view(&row));
     }
 
     /// Adds a fault, unless the run already has the maximum number of faults.
@@ -86,11 +94,12 @@ pub fn Faults(
 
     // Stop playback, because faults can only be edited while the whole run is displayed.
     let timeline = use_timeline();
+    let run = use_run();
     let stopped_at = KeyedSignal::new(move || url.run());
     Effect::new(move || {
         if panels.is_open(Panel::Faults) {
             match untrack(|| timeline.now()) {
-                Some(now) => stopped_at.set(now),
+                Some(now) => stopped_at.set(next_short_time(&run.scene_untracked().run, now)),
                 None => stopped_at.clear(),
             }
             player.show_whole_run();
@@ -105,8 +114,10 @@ pub fn Faults(
     // added.
     let add = move |_| {
         let fault = times.with_untracked(next_default_fault);
-        let playhead = untrack(|| timeline.now().or(stopped_at.get()));
-        editor.add(playhead.map_or(fault, |now| fault.with_start(start_at_playhead(now))));
+        let playhead = untrack(|| timeline.now());
+        let playhead = playhead.map(|now| next_short_time(&run.scene_untracked().run, now));
+        let start = playhead.or(untrack(|| stopped_at.get()));
+        editor.add(start.map_or(fault, |at| fault.with_start(Start::At(at))));
         request_animation_frame(|| browser::focus(".faults li:nth-last-child(2) select"));
     };
     view! {
@@ -123,7 +134,7 @@ pub fn Faults(
             <button class="btn" data-id="add-fault" disabled=is_full on:click=add>
                 "Add a fault"
             </button>
-            <span class="small">"Or click a lane in the timeline. Drag a fault to move it, or its edges to resize it."</span>
+            <span class="small">"Drag a fault in the timeline to move it, or its edges to resize it."</span>
         </p>
         {bounds.is_none().then(|| view! { <Search /> <FaultTextArea editor /> })}
         <Overlay editor count />
@@ -150,6 +161,7 @@ fn FaultRow(editor: Editor, index: usize) -> impl IntoView {
     let choose_target = move |chosen: usize| {
         if let Some(&target) = targets().get(chosen) {
             editor.edit(Change::Step, index, FaultEdit::Target(target));
+            Editor::keep_row_in_view(index);
         }
     };
     let kind_labels = move || match target() {

@@ -33,25 +33,26 @@ pub fn Canvas(
         let Some(canvas) = canvas.get() else {
             return;
         };
-        let paint = |diagram: &Diagram| {
+        let paint_scaled = |diagram: &Diagram, scale: f64| {
             paint(
                 &canvas,
                 (diagram.width, diagram.height),
                 &diagram.shapes,
                 theme.get(),
-                window().device_pixel_ratio() * zoom.get(),
+                window().device_pixel_ratio() * zoom.get() * scale,
             );
         };
         if !is_printing.get() || mode.get().is_asking() || mode.get().is_live() {
-            return paint(&timeline.frame().diagram);
+            let frame = timeline.frame();
+            return paint_scaled(&frame.diagram, frame.scale);
         }
 
         let width = if url.place() == Placement::Sidebar { timeline.width() } else { PRINT_WIDTH };
         let scene = run.scene();
         if timeline.frame().diagram.markers.is_empty() {
-            paint(&scene.static_diagram(width));
+            paint_scaled(&scene.static_diagram(width), 1.0);
         } else {
-            paint(&scene.marked_diagram(&[], width));
+            paint_scaled(&scene.marked_diagram(&[], width), 1.0);
         }
     });
 

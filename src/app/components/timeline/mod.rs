@@ -48,7 +48,7 @@ pub fn Timeline() -> impl IntoView {
 
     let can_scrub = Memo::new(move |_| {
         let mode = mode.get();
-        mode.is_in_playback() && !mode.is_asking() && !mode.is_live() && !mode.is_presenting()
+        mode.is_in_playback() && !mode.is_asking() && !mode.is_paused() && !mode.is_presenting()
     });
     let class = move || match &timeline.frame().playhead {
         Some(playhead) if playhead.impact_progress > 0.0 && playhead.impact_progress < 1.0 => {

@@ -5,6 +5,7 @@ use locksim_view::text::format_instant;
 
 use super::scaled;
 use crate::app::context::{use_playback, use_player, use_timeline};
+use crate::app::state::timeline::Frame;
 
 /// An invisible slider on the time axis, whose values are pixels. It is no tab stop, because the
 /// arrow keys step through the keyframes while Play has the focus.
@@ -18,11 +19,12 @@ pub fn Scrubber() -> impl IntoView {
     let has_focus = RwSignal::new(false);
     let hidden = use_player().hidden_while_moving();
     let origin = move || {
-        let diagram = &timeline.frame().diagram;
+        let Frame { diagram, scale, .. } = &*timeline.frame();
+        let lanes = &diagram.lanes;
         format!(
             "--left: {}; --bottom: {}",
-            scaled(diagram.axis_left),
-            scaled(diagram.lanes.below_axis())
+            scaled(diagram.axis_left * scale),
+            scaled((diagram.height - lanes.height + lanes.below_axis()) * scale)
         )
     };
     view! {

@@ -2,14 +2,14 @@
 //! importance.
 
 use locksim_analysis::annotation::{
-    Annotation, FaultAnnotation, Grant, GrantEffect, Handover, LockAnnotation, PausePhase,
-    ResumeState, ServerAnnotation, StorageAnnotation, TenureAnnotation, TenureEnd, TenureEndKind,
-    WorkAnnotation, WriteAcceptance, WriteRejection,
+    AnnotatedEvent, Annotation, FaultAnnotation, Grant, GrantEffect, Handover, LockAnnotation,
+    PausePhase, ResumeState, ServerAnnotation, StorageAnnotation, TenureAnnotation, TenureEnd,
+    TenureEndKind, WorkAnnotation, WriteAcceptance, WriteRejection,
 };
 use locksim_analysis::run::DelayedMessage;
 use locksim_analysis::sort::CompactSort as _;
 use locksim_analysis::{Run, annotate};
-use locksim_model::event::{LockEndReason, Write};
+use locksim_model::event::{LockEndReason, Node, Write};
 use locksim_model::{ClientId, Duration, Route, Setup, Time};
 
 use super::{Importance, InFlightMessage, Keyframe, KeyframeKind};
@@ -69,6 +69,37 @@ pub fn select_keyframes(run: &Run) -> Vec<Keyframe> {
         Keyframe::new(Time::ZERO, intro_caption(run.workload()).into())
             .with_major_importance(KeyframeKind::Intro),
     );
+    keyframes
+}
+
+/// Returns a keyframe for every event that `describe` has a caption for, and for the start of every overlap
+/// of work. They are in chronological order, without an intro.
+pub fn all_keyframes(
+    run: &Run,
+    describe: fn(&AnnotatedEvent, &Run) -> Option<String>,
+) -> Vec<Keyframe> {
+    let mut annotated = annotate(run);
+    // The log has only the longest overlap, which may be yet to come.
+    annotated.retain(|event| !matches!(event.annotation, Annotation::WorkOverlap(_)));
+    annotated.extend(run.work_overlaps.iter().map(|overlap| AnnotatedEvent {
+        event: run.trace.events.partition_point(|event| event.at <= overlap.span.from),
+        at: overlap.span.from,
+        actor: Node::Storage,
+        annotation: Annotation::WorkOverlap(overlap.clone()),
+        is_step: false,
+    }));
+
+    let keyframe = |event: &AnnotatedEvent| {
+        let keyframe = Keyframe::new(event.at, describe(event, run)?);
+        Some(classify(
+            Keyframe { event: Some(event.event), ..keyframe },
+            &event.annotation,
+            run.setup(),
+        ))
+    };
+    let mut keyframes: Vec<Keyframe> = annotated.iter().filter_map(keyframe).collect();
+    keyframes.compact_sort_by_key(|keyframe| keyframe.at);
+    extend_expiries(&mut keyframes, run);
     keyframes
 }
 

@@ -10,6 +10,7 @@ mod timing;
 
 use std::ops::Range;
 
+pub(super) use keyframes::all_keyframes;
 pub use keyframes::select_keyframes;
 use locksim_analysis::Run;
 use locksim_analysis::snapshot::Moment;
@@ -123,8 +124,7 @@ pub struct Playhead {
     pub impact_progress: f64,
     /// The region to hide during a quiz.
     pub mask: Option<AnswerMask>,
-    /// When the clock of a live pause stops, if the reader has yet to resume client A. The run is
-    /// then undecided from `now` on.
+    /// When the clock stops, if this is a live run. That is undecided from `now` on.
     pub live_until: Option<Time>,
 }
 

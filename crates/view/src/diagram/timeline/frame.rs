@@ -35,7 +35,7 @@ impl<'a> Frame<'a> {
         self.now().is_none_or(|now| now >= at)
     }
 
-    /// Returns whether the diagram may rely on what happens at `at`. In a live pause, only the past
+    /// Returns whether the diagram may rely on what happens at `at`. In a live run, only the past
     /// is decided.
     pub fn is_decided(&self, at: Time) -> bool {
         self.options
@@ -43,10 +43,16 @@ impl<'a> Frame<'a> {
             .is_none_or(|playhead| playhead.live_until.is_none() || at <= playhead.now.at)
     }
 
-    /// Returns whether what happens at `at` may take up room before it is shown. In a live pause,
+    /// Returns whether what happens at `at` may take up room before it is shown. In a live run,
     /// nothing after the clock stops is ever shown.
     pub fn may_reserve(&self, at: Time) -> bool {
         self.options.playhead.and_then(|playhead| playhead.live_until).is_none_or(|stop| at <= stop)
+    }
+
+    /// Returns `span` without its end if that [is undecided](Self::is_decided), for a label that might
+    /// state its duration.
+    pub fn known_span(&self, span: Interval) -> Interval {
+        if self.is_decided(span.to) { span } else { Interval { to: NEVER, ..span } }
     }
 
     /// Returns the x coordinate of a time.

@@ -2,6 +2,7 @@
 //! storage.
 
 use locksim_analysis::Run;
+use locksim_analysis::live::Machine;
 use locksim_analysis::run::{ClientAttempt, Failover};
 use locksim_model::{ClientId, Fault, OutageMode, ServerId, StorageCheckKind, Target, Time};
 
@@ -391,6 +392,16 @@ impl Lanes {
             all.extend(storage.state);
         }
         all
+    }
+
+    /// Returns the lane of each machine. The row of a server follows the lock service's lane, which
+    /// contains it.
+    pub fn of_machines(&self) -> Vec<(Machine, Lane)> {
+        let servers = ServerId::first(ServerId::MAX)
+            .filter_map(|server| Some((Machine::Server(server), self.server(server)?)));
+        let clients = ClientId::first(self.clients.len())
+            .map(|client| (Machine::Client(client), self.client(client)));
+        [(Machine::Service, self.lock)].into_iter().chain(servers).chain(clients).collect()
     }
 
     /// Returns a client's lane.

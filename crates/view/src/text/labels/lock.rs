@@ -244,14 +244,17 @@ fn lease_text(run: &Run, tenure: &Tenure) -> Option<String> {
 }
 
 /// Labels an interval in which several jobs or leaders are active at the same time.
-pub fn work_overlap(overlap: &Overlap, workload: WorkloadKind) -> LabelVariants {
+pub fn work_overlap(overlap: &Overlap, workload: WorkloadKind, is_over: bool) -> LabelVariants {
     let count = spell_number(overlap.clients.len());
     let duration = format_approx(overlap.span.duration());
     let what = if workload.is_scheduled() { "jobs" } else { "leaders" };
-    vec![
-        format!("{count} {what} overlap for {duration}"),
+    let mut variants = vec![
         format!("{count} {what} overlap"),
         format!("{count} {what}"),
         format!("{} {what}", overlap.clients.len()),
-    ]
+    ];
+    if is_over {
+        variants.insert(0, format!("{count} {what} overlap for {duration}"));
+    }
+    variants
 }

@@ -83,9 +83,11 @@ pub fn deduplicated_request() -> LabelVariants {
     label_variants(["dropped: duplicate key", "dropped"])
 }
 
-/// Labels a write that is in flight for an unusually long time.
-pub fn slow_write(client: ClientId, delay: Duration) -> LabelVariants {
-    let delay = format_approx(delay);
+/// Labels a write that is in flight for an unusually long time, with its delay if that is decided.
+pub fn slow_write(client: ClientId, delay: Option<Duration>) -> LabelVariants {
+    let Some(delay) = delay.map(format_approx) else {
+        return vec![format!("{client}’s write is in flight"), "in flight".into()];
+    };
     vec![
         format!("{client}’s write is in flight for {delay}"),
         format!("in flight for {delay}"),

@@ -11,7 +11,6 @@ use locksim_test_support::{any_setups, query_string, run_query, sample, sweep};
 use locksim_view::course::{
     Control, LessonActivity, LessonPosition, LessonQuery, grade_prediction,
 };
-use locksim_view::diagram::live::{LivePause, stand_in};
 use locksim_view::diagram::map::Defense;
 use locksim_view::diagram::{
     DrawOptions, HandleKind, Layout, Placement, Question, Scene, SceneOptions, Shape, axis, draw,
@@ -44,7 +43,7 @@ fn reachable_runs(activity: &LessonActivity) -> Vec<Resolved> {
     match control {
         Control::Switch(_) => vec![start, *goal.query().run()],
         Control::LivePause => {
-            let live = LivePause::new(&Run::of(&stand_in(&start))).expect("the run has a pause");
+            let (_, live) = crate::support::live_pause(&start);
             (1..)
                 .map(|tenths| Duration::from_millis(100) * tenths)
                 .take_while(|pause| *pause <= live.pause_at(live.duration_ms))

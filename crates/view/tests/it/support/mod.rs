@@ -3,11 +3,13 @@
 pub mod layout;
 pub mod menus;
 
+use locksim_analysis::live::OpenRun;
 use locksim_analysis::{Run, explain};
-use locksim_params::ResolvedQuery;
+use locksim_params::{Resolved, ResolvedQuery};
 use locksim_test_support::SimulatedRun;
 use locksim_view::course::{Example, LessonPosition};
 use locksim_view::diagram::Story;
+use locksim_view::diagram::live::LiveRun;
 use locksim_view::text::{Verdict, verdict};
 
 /// An extension trait for analyzing a simulated run in tests.
@@ -58,4 +60,12 @@ pub fn assert_phrases(text: &str, phrases: &[&str], wrong: &[&str]) {
     for phrase in wrong {
         assert!(!text.contains(phrase), "“{phrase}” in {text}");
     }
+}
+
+/// Returns the stand-in of *Pause A yourself* in `run`, and its pace.
+pub fn live_pause(run: &Resolved) -> (Run, LiveRun) {
+    let open = OpenRun::of_scenario(run);
+    let stand_in = Run::of(open.stand_in());
+    let live = LiveRun::of_pause(open, &stand_in).expect("the stand-in reaches its pause");
+    (stand_in, live)
 }

@@ -1,13 +1,11 @@
 //! Tests of the fault editor. Every field of a fault can be changed, and every option produces a
 //! valid run.
 
-use locksim_analysis::editor::{
-    FaultEdit, FaultTimes, apply_edit, fault_fields, fault_for_click, fault_targets,
-};
+use locksim_analysis::editor::{FaultEdit, FaultTimes, apply_edit, fault_fields, fault_targets};
 use locksim_model::event::Node;
-use locksim_model::{ClientId, Duration, ServerId, Time};
+use locksim_model::{ClientId, Duration, Time};
 use locksim_params::{Query, faults};
-use locksim_view::text::editor::{amount_prefix, click_hint, fault_option_labels};
+use locksim_view::text::editor::{amount_prefix, fault_option_labels};
 
 fn times(query: &str) -> FaultTimes {
     FaultTimes::of(Query::parse(query).0.run())
@@ -71,19 +69,4 @@ fn crash_can_be_made_temporary_except_in_an_exercise() {
     assert_eq!(faults::print(&edited.run().setup().faults), "crash:A:1:8");
     assert_eq!(fault_fields(&edited, 0).as_ref().map(amount_prefix), Some(" and restarts after "));
     assert_eq!(position(&times.with_limits(2, |_| true)), None);
-}
-
-#[test]
-fn clicking_lane_adds_applicable_fault() {
-    let times = times("scenario=normal");
-    let hint = |target| {
-        fault_for_click(&times, target, Time::ZERO)
-            .map(|fault| click_hint(&fault, Time::ZERO, times.run().setup()))
-    };
-    assert_eq!(hint(Node::Client(ClientId::B)).as_deref(), Some("Client B pauses at 0\u{a0}s"));
-    let service = hint(Node::Server(ServerId::FIRST));
-    assert_eq!(
-        service.as_deref(),
-        Some("The lock service fails over to another server at 0\u{a0}s")
-    );
 }

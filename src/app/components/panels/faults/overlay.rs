@@ -1,14 +1,14 @@
-//! The overlay for adding and dragging faults on the timeline.
+//! The overlay for dragging faults on the timeline.
 
 use leptos::portal::Portal;
 use leptos::prelude::*;
-use locksim_analysis::editor::{FaultEdit, FaultFields, fault_for_click};
+use locksim_analysis::editor::{FaultEdit, FaultFields};
 use locksim_model::event::Node;
-use locksim_model::{Duration, Extent, ServerId, Time};
+use locksim_model::{Duration, Extent, Time};
 use locksim_params::{ranges, schema};
 use locksim_view::course::FaultControls;
 use locksim_view::diagram::{Diagram, Lane, snap_to_step, value_after_key_press};
-use locksim_view::text::editor::{click_hint, fault_option_labels, target_name};
+use locksim_view::text::editor::{fault_option_labels, target_name};
 use locksim_view::text::format_duration;
 
 use super::Editor;
@@ -24,22 +24,13 @@ use crate::app::state::url::{Change, UrlState};
 /// The interval to which times are rounded during a drag.
 const STEP: Duration = Duration::from_millis(100);
 
-/// The overlay on the timeline, which lets the user click a lane to add a fault or drag an existing
-/// fault.
+/// The overlay on the timeline, which lets the user drag a fault.
 #[component]
 pub fn Overlay(editor: Editor, count: Memo<usize>) -> impl IntoView {
     let panels = use_panels();
     let mode = use_mode();
-    let Editor { times, .. } = editor;
-    // The position and text of the tooltip that describes what a click would add.
-    let hint = RwSignal::new(None::<(f64, f64, String)>);
     let is_shown = Memo::new(move |_| {
         panels.is_open(Panel::Faults) && !mode.get().is_in_playback() && !mode.get().hides_outcome()
-    });
-    let lanes = Memo::new(move |_| {
-        let clients = times.with(|times| times.run().setup().client_ids().collect::<Vec<_>>());
-        let clients = clients.into_iter().map(Node::Client);
-        clients.chain([Node::Server(ServerId::FIRST)]).collect::<Vec<Node>>()
     });
 
     let container = browser::timeline_container()?;
@@ -54,16 +45,10 @@ pub fn Overlay(editor: Editor, count: Memo<usize>) -> impl IntoView {
     Some(view! {
         <Portal mount=container>
             <div hidden=move || !is_shown.get()>
-                <For each=move || lanes.get() key=|&node| node let:node>
-                    <LaneTarget editor node hint />
-                </For>
                 <For each=move || 0..count.get() key=|&index| index let:index>
                     {move_handles(index)}
                     <FaultEdge editor index is_end=true />
                 </For>
-                {move || hint.get().map(|(x, y, text)| {
-                    view! { <div class="tooltip" style=format!("left: {}; top: {}", scaled(x), scaled(y))><small>{text}</small></div> }
-                })}
             </div>
         </Portal>
     })
@@ -181,50 +166,6 @@ impl FaultDrag {
 
 fn round_to_step(time: Duration) -> Duration {
     snap_to_step(time, STEP, &ranges::FAULT)
-}
-
-/// The clickable area of a lane. A click adds a fault at that time. Keyboard users can use the "Add
-/// a fault" button instead.
-#[component]
-fn LaneTarget(
-    editor: Editor,
-    node: Node,
-    hint: RwSignal<Option<(f64, f64, String)>>,
-) -> impl IntoView {
-    let timeline = use_timeline();
-    let Editor { times, .. } = editor;
-    let style = move || {
-        let frame = timeline.frame();
-        let lane = lane(timeline, node)?;
-        Some(over_lane(frame.diagram.axis_left, frame.diagram.axis.width(), lane))
-    };
-
-    let added = move |at| times.with_untracked(|times| fault_for_click(times, node, at));
-    let on_move = move |event: web_sys::PointerEvent| {
-        let x = browser::timeline_x(event.client_x());
-        let at = time_at(timeline, x);
-        let text = added(at)
-            .map(|fault| times.with_untracked(|times| click_hint(&fault, at, times.run().setup())));
-        let top = untrack(|| lane(timeline, node)).map_or(0.0, |lane| lane.top);
-        let half = text.as_ref().map_or(0.0, |text| text.len() as f64 * 4.0 + 9.0);
-        let x = x.min(untrack(|| timeline.width()) - half).max(half);
-        hint.set(text.map(|text| (x, top - 8.0, text)));
-    };
-    let on_click = move |event: web_sys::MouseEvent| {
-        hint.set(None);
-        if let Some(fault) = added(time_at(timeline, browser::timeline_x(event.client_x()))) {
-            editor.add(fault);
-        }
-    };
-    view! {
-        <div
-            class="fault-target"
-            style=style
-            on:pointermove=on_move
-            on:pointerleave=move |_| hint.set(None)
-            on:click=on_click
-        ></div>
-    }
 }
 
 /// The draggable area that moves a fault to another time. Keyboard users can move the fault's start

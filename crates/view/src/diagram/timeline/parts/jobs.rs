@@ -69,7 +69,8 @@ fn missed_jobs(frame: &Frame) -> Drawing {
 
     for (streak, until) in frame.thin_out(streaks, 8.0, |(streak, until)| (streak[0].due, *until)) {
         let span = Interval { from: streak[0].due, to: until };
-        let known_at = until.min(run.end);
+        // In a live run, the series may go on past the end of the stand-in.
+        let known_at = if frame.is_decided(NEVER) { until.min(run.end) } else { until };
         // A job counts as missed only once the next job is due.
         let next_due = span.from + run.setup().workload.period().unwrap_or_default();
         let style = Style::fill(ColorRole::DangerSurface).with_dashed_stroke(
@@ -85,7 +86,7 @@ fn missed_jobs(frame: &Frame) -> Drawing {
         if frame.options.protects.is_none() {
             drawing += label(Priority::Routine, empty.regular().since(known_at));
         }
-        if streak == run.longest_missed_streak() {
+        if frame.is_decided(NEVER) && streak == run.longest_missed_streak() {
             let texts = labels::missed_jobs(streak, until == NEVER && run.trace.outcome.is_stuck());
             let missed = Label::violation(frame, texts, frame.area(lane, span).center().x);
             drawing += label(Priority::Violation, missed.since(known_at).max_offset(60.0));

@@ -120,7 +120,14 @@ pub fn tenure_bar(frame: &Frame, lane: Lane, tenure: &Tenure) -> Drawing {
                 notch(Point::new(frame.x(at), lane.top - 1.0), lane.height / 5.5).since(frame, at);
         }
     }
-    drawing + tenure_label(frame, lane, tenure, &renewals)
+    if frame.is_decided(tenure.span.to) {
+        return drawing + tenure_label(frame, lane, tenure, &renewals);
+    }
+
+    // The label must tell neither how the tenure ends nor how often it is renewed until then.
+    let span = frame.known_span(tenure.span);
+    let open = Tenure { span, lease_expired_at: span.to, end: None, end_reason: None, ..*tenure };
+    drawing + tenure_label(frame, lane, &open, &[])
 }
 
 /// Marks a renewal with a notch in the top edge of a bar.

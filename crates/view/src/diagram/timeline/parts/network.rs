@@ -1,7 +1,7 @@
 //! Draws partitions and outages as bands between the clients and the lock service, and the messages
 //! that end in them.
 
-use locksim_analysis::run::Interval;
+use locksim_analysis::run::{Interval, ServiceFault};
 use locksim_model::causes::FailedMessages;
 use locksim_model::{Route, Target, Time};
 
@@ -34,12 +34,14 @@ pub fn network(frame: &Frame) -> Drawing {
     let mut drawing = Drawing::default();
 
     for fault in run.service_faults.iter().filter(|fault| fault.is_unavailability()) {
+        let known = ServiceFault { span: frame.known_span(fault.span), ..*fault };
         drawing +=
-            lanes.outage.map(|lane| band(frame, lane, fault.span, labels::outage(run, fault)));
+            lanes.outage.map(|lane| band(frame, lane, fault.span, labels::outage(run, &known)));
     }
     for (client, lane) in run.setup().client_ids().zip(&lanes.partitions) {
         for span in run.partitions_from_service(client) {
-            let texts = labels::partition(client, run.setup().service.kind(), span);
+            let texts =
+                labels::partition(client, run.setup().service.kind(), frame.known_span(span));
             drawing += lane.map(|lane| band(frame, lane, span, texts));
         }
     }

@@ -23,6 +23,10 @@ pub fn downtime(frame: &Frame) -> Option<Drawing> {
         WorkloadKind::Cron => false,
         WorkloadKind::Leader => true,
     };
+    // A live run may yet have a longer one, or an end to this one.
+    if !frame.is_decided(NEVER) {
+        return None;
+    }
     let idle = run.longest_idle_interval().filter(is_shown)?;
 
     let is_violation = idle.to == NEVER || run.trace.outcome.stepdowns > 0;
@@ -73,7 +77,11 @@ pub fn overlaps(frame: &Frame) -> Drawing {
         {
             drawing += overlap_shading(frame, overlap);
         }
-        drawing += overlap_label(frame, longest, labels::work_overlap(longest, run.workload()));
+        // In a live run, the longest overlap may be yet to come.
+        let labeled = if frame.is_decided(NEVER) { longest } else { &run.work_overlaps[0] };
+        let is_over = frame.is_decided(labeled.span.to);
+        let texts = labels::work_overlap(labeled, run.workload(), is_over);
+        drawing += overlap_label(frame, labeled, texts);
     } else if let Some(overlap) = &run.lease_overlap {
         drawing += overlap_shading(frame, overlap);
         drawing += overlap_label(frame, overlap, labels::overlap(overlap, run));

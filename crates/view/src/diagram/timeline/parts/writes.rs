@@ -104,7 +104,8 @@ fn slow_write(frame: &Frame, arrival: &WriteArrival, from: Point, to: Point) -> 
     let sizes = frame.lanes.sizes;
 
     let start = from.lerp(to, sizes.gap / 2.0 / (to.y - from.y));
-    let texts = labels::slow_write(client, arrival.sent.delay);
+    let delay = if frame.is_decided(arrival.at) { Some(arrival.sent.delay) } else { None };
+    let texts = labels::slow_write(client, delay);
     let delay = Label::floating(
         frame,
         texts,
