@@ -4,9 +4,11 @@
 
 mod fault_times;
 mod fields;
+mod rounding;
 
 pub use fault_times::FaultTimes;
 pub use fields::{
     FaultEdit, FaultFields, apply_edit, available_faults, fault_fields, fault_targets,
     next_default_fault, start_options,
 };
+pub use rounding::with_short_times;

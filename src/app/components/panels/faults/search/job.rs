@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use leptos::prelude::*;
+use locksim_analysis::editor::with_short_times;
 use locksim_model::search::{Bounds, Search};
 use locksim_params::Resolved;
 use locksim_view::diagram::Placement;
@@ -161,7 +162,10 @@ impl SearchJob {
     fn record_report(self) -> Option<Arc<SearchReport>> {
         let result = self.search.read_value().as_ref()?.result();
         let searched = *self.url.query_untracked().run();
-        let summary = SearchSummary::new(&searched, self.bounds.get_untracked(), &result);
+        let bounds = self.bounds.get_untracked();
+        let result =
+            with_short_times(result, searched.search_space(bounds).base(), bounds.property);
+        let summary = SearchSummary::new(&searched, bounds, &result);
         let report = Arc::new(SearchReport { searched, runs: result.runs, summary });
         self.last_report.set(Some(Arc::clone(&report)));
         Some(report)
