@@ -2,16 +2,14 @@
 
 use leptos::either::Either;
 use leptos::prelude::*;
-use locksim_analysis::live::Machine;
 use locksim_analysis::snapshot::Belief;
-use locksim_model::{ClientId, ServerId, StorageCheckKind, Time};
+use locksim_model::{ClientId, StorageCheckKind, Time};
 use locksim_params::Participant;
 use locksim_view::cards::{
     Cards, ClientCard, Connection, ConnectionState, Emphasis, Flights, FlyingCopy, Line, LineState,
     Meter, OptionalParts, Phrase, Pose, ProcessState, ServerTile, Sheet, StorageCard,
 };
 
-use super::machine_button::{machine_button, use_select};
 use crate::app::browser;
 use crate::app::context::{use_cards, use_mode, use_player, use_run, use_timeline};
 
@@ -52,20 +50,7 @@ fn Board() -> impl IntoView {
         let card = Memo::new(move |_| cards.read().clients.get(id.index()).cloned());
         move || card.get().map(|card| view! { <Client id card /> })
     };
-    // The buttons lie over the cards, so that they outlast the changes of a card, and keep the focus.
-    let mode = use_mode();
-    let is_selectable =
-        Memo::new(move |_| mode.get().allows_actions && mode.get().is_in_playback());
-    let buttons = move || {
-        let button =
-            |(machine, area): (Machine, String)| machine_button(machine, Signal::stored(area));
-        let clients = ClientId::first(count.get()).map(|id| {
-            (Machine::Client(id), format!("grid-area: 3 / {} / span 1 / span 1", id.index() + 1))
-        });
-        let machines =
-            [(Machine::Service, "grid-area: 1 / 1 / 2 / -1".into())].into_iter().chain(clients);
-        is_selectable.get().then(|| machines.map(button).collect_view())
-    };
+    let state = use_cards();
     let storage = Memo::new(move |_| cards.read().storage.clone());
     let has_check = move || run.scene().run.setup().check.kind() != StorageCheckKind::Unchecked;
     view! {
@@ -75,7 +60,7 @@ fn Board() -> impl IntoView {
                 {move || ClientId::first(count.get()).map(client).collect_view()}
                 {move || view! { <Storage card=storage.get() /> }}
             </div>
-            {buttons}
+            {move || state.overlay()}
             <FlyingCopies />
         </div>
     }
@@ -86,20 +71,7 @@ fn Board() -> impl IntoView {
 fn LockService(cards: Memo<Cards>) -> impl IntoView {
     let service = Memo::new(move |_| cards.read().lock.service.clone());
     let tiles = Memo::new(move |_| cards.read().lock.tiles.clone());
-    let player = use_player();
-    let mode = use_mode();
-    let run = use_run();
-    let select = use_select();
-    let tile = move |(server, ServerTile { owner, past_owners, content, label })| {
-        let has_many = run.scene_untracked().run.setup().servers() > 1;
-        let machine = if has_many { Machine::Server(server) } else { Machine::Service };
-        let is_selected = Memo::new(move |_| player.get().selection() == Some(machine));
-        // The keyboard reaches a server through the lock service's actions.
-        let on_click = move |_| {
-            if mode.get_untracked().allows_actions {
-                select(machine);
-            }
-        };
+    let tile = |ServerTile { owner, past_owners, content, label }| {
         let shade = |owner: ClientId| view! { <i data-client=owner.to_string()></i> };
         let shades = if past_owners.is_empty() {
             None
@@ -107,12 +79,12 @@ fn LockService(cards: Memo<Cards>) -> impl IntoView {
             let shades = past_owners.into_iter().map(shade).collect_view();
             Some(view! { <div class="past-keys">{shades}</div> })
         };
-        view! { <li data-client=owner.map(|owner| owner.to_string()) data-selected=is_selected on:click=on_click>{shades}{label.map(phrase)}{phrase(content)}</li> }
+        view! { <li data-client=owner.map(|owner| owner.to_string())>{shades}{label.map(phrase)}{phrase(content)}</li> }
     };
     view! {
         <div class="card lock-card">
             <div class="card-title">{title(Participant::Service, "Lock service".into())}{move || phrase(service.get())}</div>
-            <ol class="tiles" aria-label="Servers">{move || ServerId::first(ServerId::MAX).zip(tiles.get()).map(tile).collect_view()}</ol>
+            <ol class="tiles" aria-label="Servers">{move || tiles.get().into_iter().map(tile).collect_view()}</ol>
             <LeaseMeter meter=Memo::new(move |_| cards.read().lock.meter.clone()) />
         </div>
     }

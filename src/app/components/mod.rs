@@ -10,7 +10,6 @@ pub mod field;
 pub mod gesture;
 pub mod inline_figure;
 pub mod log;
-pub mod machine_button;
 pub mod map;
 pub mod next_button;
 pub mod page_title;

@@ -100,6 +100,9 @@ pub fn ShortSentence() -> impl IntoView {
     let has_duration = move || (schema::PAUSE.is_relevant)(&url.query().params);
     let suffix = move || {
         let run = url.described_run();
+        if url.offers("act") && run.params().awaits_faults() {
+            return granted_lease_suffix(&run) + ", and you break things";
+        }
         granted_lease_suffix(&run) + &short_scenario_suffix(run.params().scenario, &run)
     };
     view! {

@@ -170,18 +170,16 @@ impl Actor {
     /// Restores the playhead if the history has returned to the entry before an action.
     fn follow_history(self) {
         let entry = browser::history_index();
-        let query = *self.url.query_untracked();
-        let found = self.checkpoints.with_value(|checkpoints| {
-            let mut all = checkpoints.iter();
-            let checkpoint = all.find(|earlier| earlier.entry == entry)?;
-            if checkpoint.query.print() == query.print() {
-                Some(checkpoint.player.clone())
-            } else {
-                None
-            }
-        });
-        if let Some(player) = found {
-            self.restore(player);
+        let query = self.url.query_untracked().print();
+        let mut checkpoints = self.checkpoints.write_value();
+        let kept = checkpoints.partition_point(|earlier| earlier.entry < entry);
+        let undone = checkpoints.drain(kept..).next();
+        drop(checkpoints);
+        if let Some(undone) = undone
+            && undone.entry == entry
+            && undone.query.print() == query
+        {
+            self.restore(undone.player);
         }
     }
 

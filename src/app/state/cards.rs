@@ -9,6 +9,8 @@ pub struct CardsState {
     choice: RwSignal<Option<bool>>,
     has_played: RwSignal<bool>,
     is_loaded: RwSignal<bool>,
+    /// The view that lies over the cards, which the actions bring with them.
+    overlay: RwSignal<Option<fn() -> AnyView>>,
 }
 
 impl CardsState {
@@ -27,6 +29,14 @@ impl CardsState {
 
     pub fn close_unless_chosen(self) {
         self.has_played.set(false);
+    }
+
+    pub fn overlay(self) -> Option<AnyView> {
+        self.overlay.get().map(untrack)
+    }
+
+    pub fn set_overlay(self, view: fn() -> AnyView) {
+        self.overlay.set(Some(view));
     }
 
     pub fn is_loaded(self) -> bool {

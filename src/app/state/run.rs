@@ -42,12 +42,11 @@ impl RunState {
         // Slides use the compact layout of an embedded figure, scaled up to fill the screen.
         let placement =
             Memo::new(move |_| if url.is_presenting() { Placement::Embedded } else { url.place() });
-        let open_run = Memo::new(move |_| player.get().open_run().cloned());
         let requested = Memo::new(move |_| {
             let mut spec = SceneSpec::of(
                 &counterexample.get().map_or_else(|| url.query(), ResolvedQuery::from),
             );
-            if let Some(open) = &*open_run.read() {
+            if let Some(open) = player.get().open_run() {
                 spec = spec.with_stand_in(open);
             }
             (spec, placement.get())
@@ -175,7 +174,7 @@ impl RunState {
 }
 
 /// Creates a memo that compares scenes by pointer rather than by content.
-fn memo_by_identity(
+pub(super) fn memo_by_identity(
     compute: impl Fn(Option<&Option<Arc<Scene>>>) -> Option<Arc<Scene>> + Send + Sync + 'static,
 ) -> Memo<Option<Arc<Scene>>> {
     fn address(scene: Option<&Option<Arc<Scene>>>) -> Option<*const Scene> {

@@ -11,7 +11,7 @@ use super::mode::Mode;
 use super::panels::{Panel, PanelState};
 use super::player::PlayerState;
 use super::quiz::QuizState;
-use super::run::RunState;
+use super::run::{RunState, memo_by_identity};
 use super::url::UrlState;
 
 /// The width of the timeline until it is measured, in pixels.
@@ -55,18 +55,19 @@ impl TimelineState {
         let scale = RwSignal::new(None::<Arc<Scene>>);
         let horizon = Memo::new(move |_| player.get().horizon());
         let is_live = Memo::new(move |_| mode.get().is_live());
-        let steady_height = steady_height(run, player, width);
-        let shown_scale = Memo::new(move |_| {
+        let first_scene = scene_before_actions(run, player);
+        let steady_height = move || Some(first_scene.get()?.height(width.get()));
+        let shown_scale = move || {
             let fitting = |height: f64| height / run.scene().height(width.get());
-            steady_height.get().map_or(1.0, fitting).min(1.0)
-        });
+            steady_height().map_or(1.0, fitting).min(1.0)
+        };
         let axis = memo_without_eq(move |_| {
             let scene = run.scene();
             let scale = scale.get();
             let peer = scale.as_ref().map(|earlier| &earlier.run);
             let peer = peer.filter(|earlier| scene.should_keep_scale_of(earlier));
             let fitted = drag.fault_axis().unwrap_or_else(|| scene.shared_axis(peer, width.get()));
-            let live_width = fitted.width() + width.get() / shown_scale.get() - width.get();
+            let live_width = fitted.width() + width.get() / shown_scale() - width.get();
             let live = horizon.get().map(|horizon| horizon.axis(&scene.run, live_width));
             // An early resume can lead to a retry, for which the axis has no room.
             live.filter(|axis| is_live.get() || scene.run.end < axis.end()).unwrap_or(fitted)
@@ -122,7 +123,7 @@ impl TimelineState {
             // Only the main page has room for the flags that mark the losing durations.
             let has_flags = handle.is_some() && scene.placement == Placement::Page;
             let follow_up = if has_flags { run.follow_ups().recent() } else { None };
-            let scale = shown_scale.get();
+            let scale = shown_scale();
             let mut diagram = scene.diagram(SceneOptions {
                 width: width.get(),
                 scale,
@@ -139,7 +140,7 @@ impl TimelineState {
                     .map_or(&[], |follow_up| &follow_up.reply.loss_intervals),
                 diverges_at: divergence.get(),
             });
-            if let Some(height) = steady_height.get() {
+            if let Some(height) = steady_height() {
                 diagram.height = height / scale;
             }
             Frame { diagram, playhead, scale }
@@ -249,17 +250,15 @@ impl TimelineState {
     }
 }
 
-/// Creates a memo of the height that the diagram keeps while the reader acts. It is that of the run in
-/// which the first machine was selected.
-fn steady_height(run: RunState, player: PlayerState, width: RwSignal<f64>) -> Memo<Option<f64>> {
+/// Creates a memo of the scene in which the reader has begun to act. The diagram keeps its height.
+fn scene_before_actions(run: RunState, player: PlayerState) -> Memo<Option<Arc<Scene>>> {
     let is_acting = Memo::new(move |_| player.get().is_acting());
-    let first = memo_without_eq(move |previous: Option<&Option<Arc<Scene>>>| {
+    memo_by_identity(move |previous| {
         if !is_acting.get() {
             return None;
         }
         previous.cloned().flatten().or_else(|| Some(run.scene_untracked()))
-    });
-    Memo::new(move |_| Some(first.get().as_deref()?.height(width.get())))
+    })
 }
 
 /// Creates a memo that notifies its subscribers after every recomputation.

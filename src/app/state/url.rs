@@ -41,7 +41,7 @@ pub struct HistoryPosition {
 pub struct UrlState {
     place: Placement,
     query: RwSignal<ResolvedQuery>,
-    described_run: Memo<Resolved>,
+    is_played: Memo<bool>,
     is_client_view: Memo<bool>,
     is_presenting: Memo<bool>,
     notices: RwSignal<Vec<String>>,
@@ -65,17 +65,10 @@ impl UrlState {
     pub fn new(query_string: &str, place: Placement, player: PlayerState) -> UrlState {
         let (query, notices) = Query::parse(query_string);
         let query = RwSignal::new(query);
-        let is_played = Memo::new(move |_| player.get().is_played());
         UrlState {
             place,
             query,
-            described_run: Memo::new(move |_| {
-                let run = *query.read().run();
-                if is_played.get() {
-                    return run.edit(|params| params.faults = FaultList::default());
-                }
-                run
-            }),
+            is_played: Memo::new(move |_| player.get().is_played()),
             is_client_view: Memo::new(move |_| query.get().view.is_client_view()),
             is_presenting: Memo::new(move |_| {
                 let view = query.get().view;
@@ -110,7 +103,10 @@ impl UrlState {
     /// Returns the run that the sentence describes. That of a played run lacks the faults, because they
     /// would tell what is yet to come.
     pub fn described_run(self) -> Resolved {
-        self.described_run.get()
+        if self.is_played.get() {
+            return self.run().edit(|params| params.faults = FaultList::default());
+        }
+        self.run()
     }
 
     pub fn query_untracked(self) -> ResolvedQuery {

@@ -10,6 +10,7 @@ import {
   expectToFit,
   open,
   stepLog,
+  useTool,
   WINDOWS,
 } from "../simulator";
 
@@ -62,7 +63,7 @@ for (const size of COMMON_WINDOWS) {
     await page.setViewportSize(size);
     await openStill(page, `./?service=redlock&${PLAYED}`);
     await expect(caption(page)).toHaveText(/Tap a machine to break it\.$/);
-    await machine(page, "Lock service").click();
+    await machine(page, "Lock service").click({ position: { x: 8, y: 8 } });
     await button(page, "Server 3").click();
     await expect(page.locator(".selection")).toContainText("Server 3, at 0.");
     for (const offered of await page.locator(".selection button").all()) {
@@ -78,7 +79,7 @@ for (const size of COMMON_WINDOWS) {
     await act(page, "Client A", /^Pause A/);
     await expectStageToFit(page);
     await expect(stepLog(page)).toBeHidden();
-    await expect(page.locator(".sentence")).not.toContainText("pauses");
+    await expect(page.locator(".sentence")).not.toContainText(/A pauses for \d/);
     expect(await layout(page)).toEqual(before);
 
     await button(page, /^Resume A/).press("Enter");
@@ -178,4 +179,17 @@ test("a figure has the actions only with act, and keeps its height", { tag: "@la
   await page.goto(`v1/?${PLAYED}&t=1`);
   await expect(diagram(page)).toBeVisible();
   await expect(page.locator(".actions-slot, .machine")).toHaveCount(0);
+});
+
+test("on a phone, a fault's row, the verdict and a pinned marker's step stay in view", async ({ page }) => {
+  await page.setViewportSize(WINDOWS.phone);
+  await open(page, "scenario=custom&faults=pause:A:0.3:8");
+  await page.evaluate(() => scrollTo(0, 900));
+  await page.locator(".marker-button").first().dispatchEvent("click");
+  await expectToFit(page.locator(".marker-step"));
+
+  await useTool(page, "Faults");
+  await page.getByRole("combobox", { name: "Fault target" }).selectOption("The lock service");
+  await expect(page.locator(".repeated-verdict")).toHaveText("Nothing is lost.");
+  for (const part of [".faults > li:first-child", ".repeated-verdict"]) await expectToFit(page.locator(part));
 });

@@ -7,11 +7,9 @@ use locksim_view::diagram::{Diagram, Lane};
 use wasm_bindgen::JsCast as _;
 use web_sys::MouseEvent;
 
+use super::machine_button::{machine_button, use_select};
 use crate::app::browser;
-use crate::app::components::machine_button::{machine_button, use_select};
-use crate::app::components::timeline::scaled;
 use crate::app::context::{use_mode, use_playback, use_run, use_timeline};
-use crate::app::state::timeline::Frame;
 
 /// A button over the label of each lane, while there is a playhead. A click on the rest of a lane selects
 /// its machine too.
@@ -35,19 +33,25 @@ pub fn LaneButtons() -> impl IntoView {
     });
     let button = move |machine: Machine| {
         let style = Memo::new(move |_| {
-            let Frame { diagram, scale, .. } = &*timeline.frame();
-            let lanes = diagram.lanes.of_machines();
-            let lane = lanes.iter().find(|(other, _)| *other == machine).map(|(_, lane)| *lane);
-            let Lane { top, height } = lane.unwrap_or(diagram.lanes.lock);
-            let [top, width, height] =
-                [top, diagram.axis_left, height].map(|px| scaled(px * scale));
-            format!("--top: {top}; --width: {width}; --lane: {height}")
+            let lanes = &timeline.frame().diagram.lanes;
+            let own = lanes.of_machines().into_iter().find(|(other, _)| *other == machine);
+            let lane = own.map_or(lanes.lock, |(_, lane)| lane);
+            format!("--middle: {}; --lane: {}", lane.middle() as i32, lane.height as i32)
         });
-        machine_button(machine, style.into())
+        machine_button(machine, move || style.get())
     };
-    Some(
-        view! { <Portal mount=container>{move || machines.get().into_iter().map(button).collect_view()}</Portal> },
-    )
+    let size = Memo::new(move |_| {
+        let Diagram { width, height, axis_left, .. } = timeline.frame().diagram;
+        let [across, down, gutter] = [width, height, axis_left].map(|pixels| pixels as i32);
+        format!("--across: {across}; --down: {down}; --gutter: {gutter}")
+    });
+    Some(view! {
+        <Portal mount=container>
+            <div class="lane-buttons">
+                <div style=move || size.get()>{move || machines.get().into_iter().map(button).collect_view()}</div>
+            </div>
+        </Portal>
+    })
 }
 
 /// Selects the machine whose lane is clicked. In a finished diagram, that first puts the playhead there.
@@ -85,9 +89,11 @@ fn clicked_lane(event: &MouseEvent, diagram: &Diagram) -> Option<(Machine, f64)>
     const REACH: f64 = 3.0;
 
     let area = event_target::<web_sys::Element>(event).get_bounding_client_rect();
-    let scale = diagram.width / area.width();
-    let x = (f64::from(event.client_x()) - area.left()) * scale;
-    let y = (f64::from(event.client_y()) - area.top()) * scale;
+    // On a slide, the canvas centers a diagram that does not fill it.
+    let scale = f64::max(diagram.width / area.width(), diagram.height / area.height());
+    let from_center = |at: i32, start: f64, size: f64| (f64::from(at) - start - size / 2.0) * scale;
+    let x = diagram.width / 2.0 + from_center(event.client_x(), area.left(), area.width());
+    let y = diagram.height / 2.0 + from_center(event.client_y(), area.top(), area.height());
     let is_hit =
         |(_, lane): &(Machine, Lane)| (lane.top - REACH..lane.bottom() + REACH).contains(&y);
     let (machine, _) = diagram.lanes.of_machines().into_iter().rfind(is_hit)?;

@@ -1,6 +1,8 @@
 //! The actions with which the reader breaks a machine while the clock runs.
 
+mod cards;
 mod lanes;
+mod machine_button;
 mod played;
 mod selection;
 
@@ -12,7 +14,7 @@ use locksim_view::text::actions::{ActionLabel, action_label};
 use played::PlayedButtons;
 use selection::SelectedActions;
 
-use crate::app::context::{use_mode, use_player, use_run, use_url};
+use crate::app::context::{use_cards, use_mode, use_player, use_run, use_url};
 use crate::app::controllers::actor::Actor;
 use crate::app::state::panels::Panel;
 
@@ -26,6 +28,7 @@ pub fn Actions() -> impl IntoView {
     let mode = use_mode();
     let player = use_player();
     let actor = Actor::from_context();
+    use_cards().set_overlay(|| cards::CardButtons().into_any());
 
     let is_due = Memo::new(move |_| {
         let mode = mode.get();

@@ -10,8 +10,8 @@ use wasm_bindgen::JsCast as _;
 use web_sys::KeyboardEvent;
 
 use super::Label;
+use super::machine_button::use_select;
 use crate::app::browser;
-use crate::app::components::machine_button::use_select;
 use crate::app::context::{use_mode, use_player, use_run, use_timeline, use_url};
 use crate::app::controllers::actor::Actor;
 

@@ -127,6 +127,7 @@ pub fn Faults(
             </For>
             <li hidden=move || { count.get() > 0 }>"No faults yet."</li>
         </ul>
+        <p class="repeated-verdict" aria-hidden="true" hidden=bounds.is_some()>{move || run.status().map_or_else(|| run.scene().title(), String::from)}</p>
         <ul class="errors" role="alert" hidden=move || errors.get().is_none()>
             {move || errors.get().into_iter().flatten().map(|text| view! { <li>{text}</li> }).collect_view()}
         </ul>

@@ -121,6 +121,9 @@ pub fn service_fault(run: &Run, fault: &ServiceFault) -> LabelVariants {
             }),
             "revoked".into(),
         ],
+        ServiceFaultKind::Restarted if fault.span.to == NEVER => {
+            vec![format!("{server} crashes{effect}"), format!("{server} crashes"), "crash".into()]
+        }
         ServiceFaultKind::Restarted => vec![
             format!("{server} restarts empty{effect}"),
             format!("{server} restarts empty"),

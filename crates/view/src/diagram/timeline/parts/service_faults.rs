@@ -46,7 +46,10 @@ fn callout(frame: &Frame, fault: &ServiceFault) -> Drawing {
         + icons::service_fault(fault.kind, center);
     let name = Label::floating(
         frame,
-        labels::service_fault(frame.run, fault),
+        labels::service_fault(
+            frame.run,
+            &ServiceFault { span: frame.known_span(fault.span), ..*fault },
+        ),
         LabelAnchor::Start(center.x),
         center.y,
         color,

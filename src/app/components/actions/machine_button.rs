@@ -18,7 +18,10 @@ pub fn use_select() -> impl Fn(Machine) + Copy + Send + Sync {
 }
 
 /// Returns the button for `machine`, which `style` puts in its place.
-pub fn machine_button(machine: Machine, style: Signal<String>) -> impl IntoView {
+pub fn machine_button(
+    machine: Machine,
+    style: impl Fn() -> String + Send + 'static,
+) -> impl IntoView {
     let player = use_player();
     let select = use_select();
     let is_selected = Memo::new(move |_| player.get().selection() == Some(machine));
