@@ -10,6 +10,7 @@ mod components;
 mod context;
 mod controllers;
 mod course;
+mod effect;
 mod figure;
 mod lazy;
 mod lesson;

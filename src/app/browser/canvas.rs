@@ -6,11 +6,12 @@ use plotters_canvas::CanvasBackend;
 use wasm_bindgen::JsCast as _;
 
 use super::{dark_scheme_query, is_dark, listen};
+use crate::app::effect::effect;
 
 /// Returns a signal that is true while the page is being printed.
 pub fn use_is_printing() -> Signal<bool> {
     let is_printing = RwSignal::new(false);
-    Effect::new(move || {
+    effect(move || {
         listen(&window(), "beforeprint", move |_| is_printing.set(true));
         listen(&window(), "afterprint", move |_| is_printing.set(false));
     });
@@ -23,7 +24,7 @@ pub fn use_theme() -> Signal<Theme> {
     let dark = RwSignal::new(is_dark());
     // This also notifies if only the background of the host page has changed.
     let update = move || dark.set(is_dark());
-    Effect::new(move || {
+    effect(move || {
         // The theme can be changed by a URL parameter, or by the page that embeds the figure.
         let listener = window_event_listener_untyped("lock-simulator:theme", move |_| update());
         on_cleanup(move || listener.remove());

@@ -15,6 +15,8 @@ use wasm_bindgen::JsCast as _;
 use wasm_bindgen::closure::Closure;
 use web_sys::{Element, IntersectionObserver, IntersectionObserverEntry, ResizeObserver};
 
+use crate::app::effect::effect;
+
 /// Returns the query string of the current URL, without the keys that are foreign to this page.
 pub fn query_string(keys: &PageKeys) -> String {
     keys.drop_foreign(&window().location().search().unwrap_or_default())
@@ -214,7 +216,7 @@ pub fn after_next_paint(should_wait: bool) -> RwSignal<bool> {
 pub fn when_idle() -> RwSignal<bool> {
     let is_idle = RwSignal::new(false);
     let notify = move || is_idle.set(true);
-    Effect::new(move || {
+    effect(move || {
         // Safari has no idle callbacks.
         if request_idle_callback_with_handle(notify).is_err() {
             set_timeout(notify, std::time::Duration::from_millis(200));
@@ -273,7 +275,7 @@ pub fn is_checked(id: &str) -> bool {
 /// when the current reactive owner is cleaned up.
 pub fn is_visible(id: &'static str) -> Signal<bool> {
     let is_visible = RwSignal::new(false);
-    Effect::new(move || {
+    effect(move || {
         let callback = Closure::<dyn Fn(_)>::new(move |entries: Vec<IntersectionObserverEntry>| {
             is_visible.set(entries.last().is_some_and(IntersectionObserverEntry::is_intersecting));
         });
@@ -289,7 +291,7 @@ pub fn is_visible(id: &'static str) -> Signal<bool> {
 
 /// Calls `measure` once an element is mounted, and whenever its size or the window's changes.
 pub fn track_size(node: NodeRef<leptos::html::Div>, measure: impl Fn(&Element) + Copy + 'static) {
-    Effect::new(move || {
+    effect(move || {
         if let Some(element) = node.get() {
             // An embedded figure reports its height to the host page before the observer first fires.
             measure(&element);

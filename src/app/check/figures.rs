@@ -15,6 +15,7 @@ use super::PENDING_TEXT;
 use super::requests::PlotRequest;
 use crate::app::browser;
 use crate::app::browser::canvas::{paint, use_theme};
+use crate::app::effect::effect;
 use crate::app::tasks::worker::WorkerResource;
 
 /// The shapes to paint on a canvas.
@@ -37,14 +38,14 @@ fn ResponsiveCanvas(
     let theme = use_theme();
     let width_now = Memo::new(move |_| f64::from(width.get()));
 
-    Effect::new(move || {
+    effect(move || {
         if let Some(figure) = figure.get() {
             let measured = figure.clone();
             width.set(figure.client_width());
             browser::on_resize(&figure, move || width.set(measured.client_width()));
         }
     });
-    Effect::new(move || {
+    effect(move || {
         let width = width_now.get();
         if let Some(canvas) = canvas.get()
             && width > 0.0

@@ -22,6 +22,7 @@ use report::{Answer, Details};
 use requests::{PastedText, ReportRequest};
 
 use crate::app::browser;
+use crate::app::effect::effect;
 use crate::app::tasks::worker::{Response, WorkerResource};
 
 /// The placeholder for a report that is still being computed.
@@ -174,7 +175,7 @@ pub fn CheckPage() -> impl IntoView {
     let check = CheckState::new(&address());
     let listener = window_event_listener(leptos::ev::popstate, move |_| check.load(&address()));
     on_cleanup(move || listener.remove());
-    Effect::new(move || browser::set_theme(check.query.read().theme));
+    effect(move || browser::set_theme(check.query.read().theme));
     // The command line rejects a text with these, so the page gives no result for it either.
     let mistakes =
         Memo::new(move |_| describe_mistakes(&check.input.read(), &check.pasted.read().document));

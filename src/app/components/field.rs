@@ -9,6 +9,7 @@ use web_sys::{Event, HtmlInputElement, KeyboardEvent};
 use crate::app::browser;
 use crate::app::context::{use_mode, use_navigator, use_pauser, use_player, use_url};
 use crate::app::controllers::navigator::Navigator;
+use crate::app::effect::effect;
 use crate::app::state::player::PlayerState;
 use crate::app::state::url::{Change, UrlState};
 
@@ -114,7 +115,7 @@ pub fn NumberField(
     let input = NodeRef::<leptos::html::Input>::new();
     let own_params = StoredValue::new(None);
     // Only a change from elsewhere, such as a drag, may replace what the user has typed.
-    Effect::new(move || {
+    effect(move || {
         if shown.is_counting.get() || Some(url.query().params) != own_params.get_value() {
             own_params.set_value(None);
             draft.set(None);

@@ -5,6 +5,7 @@ use locksim_next_step::{Action, ButtonLabel, Offer};
 
 use crate::app::browser;
 use crate::app::context::{use_mode, use_next_step, use_playback, use_run, use_scroller, use_url};
+use crate::app::effect::effect;
 
 /// Returns a memo of what the main button and its alternative do.
 pub fn use_offer() -> Memo<Offer> {
@@ -31,9 +32,9 @@ pub fn NextButton(
     // An effect that read the mode both directly and through the offer could miss its change.
     let is_reserved = Memo::new(move |_| url.is_compact_figure() && mode.get().is_in_playback());
 
-    Effect::new(move || next_step.replay_deferred());
+    effect(move || next_step.replay_deferred());
     // A button that disappears hands its focus on.
-    Effect::new(move || {
+    effect(move || {
         if action() != Some(Action::Next) && browser::find(".previous:focus").is_some() {
             browser::focus_in_place("[data-id=next]");
         }

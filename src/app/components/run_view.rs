@@ -10,6 +10,7 @@ use super::shortcuts;
 use super::steady_height::SteadyHeight;
 use super::timeline::Timeline;
 use crate::app::context::{use_mode, use_navigator, use_url};
+use crate::app::effect::effect;
 use crate::app::{browser, context};
 
 /// Creates the page's state from a query string, and sets up history navigation and the
@@ -17,14 +18,14 @@ use crate::app::{browser, context};
 pub fn init_page(query_string: &str, placement: Placement) {
     context::provide(query_string, placement);
     use_navigator().start();
-    Effect::new(|| {
+    effect(|| {
         // These buttons mean something else after each press, or take the place of one that does.
         browser::ignore_double_clicks(".next-btn, .alternative, .forward, .answers .btn, .action");
         guard_native_sliders();
     });
 
     let mode = use_mode();
-    Effect::new(move || {
+    effect(move || {
         for (name, value) in mode.get().attributes() {
             browser::set_root_attribute(name, value);
         }

@@ -8,6 +8,7 @@ use crate::app::browser;
 use crate::app::context::{
     use_mode, use_panels, use_pauser, use_playback, use_scroller, use_tools, use_url,
 };
+use crate::app::effect::effect;
 
 /// A CSS selector for the elements that handle keyboard input themselves.
 pub const CONTROLS: &str =
@@ -16,7 +17,7 @@ pub const CONTROLS: &str =
 /// Listens for keyboard shortcuts until the current reactive owner is cleaned up.
 pub fn listen() {
     let on_key = key_handler();
-    Effect::new(move || {
+    effect(move || {
         let listener = window_event_listener(leptos::ev::keydown, on_key);
         on_cleanup(move || listener.remove());
     });

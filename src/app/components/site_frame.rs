@@ -6,13 +6,14 @@ use wasm_bindgen::JsCast as _;
 
 use crate::app::browser;
 use crate::app::context::use_url;
+use crate::app::effect::effect;
 use crate::app::state::url::UrlState;
 
 /// Binds the theme selector, and makes the Embed link carry the current run.
 pub fn init() {
     let url = use_url();
-    Effect::new(move || bind_theme_select(url));
-    Effect::new(move || {
+    effect(move || bind_theme_select(url));
+    effect(move || {
         // The lesson locks the pause of most steps, which says nothing about a figure.
         let run = url.query().edit(|query| query.view.controls = Query::default().view.controls);
         let href = ["embedding.html?", &run.print()].concat();
@@ -29,7 +30,7 @@ fn bind_theme_select(url: UrlState) {
         return;
     };
     let shown = select.clone();
-    Effect::new(move || {
+    effect(move || {
         let theme = url.query().view.theme;
         shown.set_value(if theme == ThemeChoice::Auto { "" } else { theme.keyword() });
     });

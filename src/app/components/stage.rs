@@ -7,6 +7,7 @@ use web_sys::{Element, Event};
 use super::steady_height::SteadyHeight;
 use crate::app::browser;
 use crate::app::context::{use_scroller, use_timeline};
+use crate::app::effect::effect;
 
 /// Returns the class of a dock, which follows its position. Its place ends where `#stage-end` begins.
 pub fn use_dock_class() -> RwSignal<&'static str> {
@@ -52,7 +53,7 @@ pub fn Stage(
     let scroller = use_scroller();
     let timeline = use_timeline();
 
-    Effect::new(move || {
+    effect(move || {
         scroller.release_on_input();
         if let Some(page) = browser::find("#simulator") {
             browser::on_resize(&page, move || scroller.adjust());

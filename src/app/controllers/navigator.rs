@@ -12,6 +12,7 @@ use locksim_view::text::service_name;
 
 use super::playback::Playback;
 use crate::app::browser;
+use crate::app::effect::effect;
 use crate::app::state::cards::CardsState;
 use crate::app::state::drag::DragState;
 use crate::app::state::panels::{Panel, PanelState};
@@ -56,7 +57,7 @@ impl Navigator {
     pub fn start(self) {
         self.seek_to_query();
         // A link should open the search only if its sender sees it.
-        Effect::new(move || {
+        effect(move || {
             if self.url.query().view.search.is_some() && !self.panels.is_open(Panel::Faults) {
                 self.url.update_view(|view| view.search = None);
             }
@@ -65,7 +66,7 @@ impl Navigator {
         if self.url.place() != Placement::Page {
             return;
         }
-        Effect::new(move || browser::set_theme(self.url.query().view.theme));
+        effect(move || browser::set_theme(self.url.query().view.theme));
         Effect::new(move |own_title: Option<String>| {
             let own_title = own_title.unwrap_or_else(|| document().title());
             document().set_title(self.url.query().view.heading.get().unwrap_or(&own_title));

@@ -19,6 +19,7 @@ use crate::app::components::stage::Stage;
 use crate::app::components::timeline::Timeline;
 use crate::app::context::{use_navigator, use_panels, use_quiz, use_run, use_scroller, use_url};
 use crate::app::controllers::navigator::Navigator;
+use crate::app::effect::effect;
 use crate::app::state::panels::Panel;
 use crate::app::state::url::{Change, UrlState};
 
@@ -65,7 +66,7 @@ pub fn Course() -> impl IntoView {
 
     let grader = Grader::new(url, run);
     let is_own = track_authorship(url, solutions);
-    Effect::new(move || {
+    effect(move || {
         let answer = *url.query();
         let grade = grader.grade.read().as_ref().map(|grade| grade.is_solved);
         if !is_own.get() {
@@ -186,7 +187,7 @@ fn Task(
     // The fault editor mounts its handles inside the timeline. Use an effect, so that the editor is
     // not created until the timeline is in the DOM.
     let follows_rules = RwSignal::new(false);
-    Effect::new(move || follows_rules.set(exercise.rule_violation(&url.run()).is_none()));
+    effect(move || follows_rules.set(exercise.rule_violation(&url.run()).is_none()));
     let controls = view! { <Show when=move || follows_rules.get()><Controls exercise /></Show> };
     let scroller = use_scroller();
     on_cleanup(move || scroller.release());

@@ -10,6 +10,7 @@ use locksim_view::text::Verdict;
 use crate::app::components::announcer::Announcer;
 use crate::app::components::caption::{CaptionSpace, CaptionText, PlayButton};
 use crate::app::context::use_timeline;
+use crate::app::effect::effect;
 use crate::app::state::run::RunState;
 use crate::app::state::url::UrlState;
 use crate::app::tasks::slices::run_in_slices;
@@ -95,9 +96,7 @@ impl Grader {
             QuickGrade::AwaitsScene => None,
             QuickGrade::NeedsSearch => searched_grade(answer.get()?),
         });
-        Effect::new(move || {
-            run.set_counterexample(grade.get().and_then(|grade| grade.counterexample))
-        });
+        effect(move || run.set_counterexample(grade.get().and_then(|grade| grade.counterexample)));
         Grader { grade, needs_search, progress }
     }
 

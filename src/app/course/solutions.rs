@@ -8,6 +8,7 @@ use locksim_params::Query;
 use locksim_view::course::{EXERCISES, Exercise, Grading};
 
 use crate::app::browser::{self, storage};
+use crate::app::effect::effect;
 use crate::app::tasks::slices::run_in_slices;
 
 /// Returns the numbers of all exercises, starting at 1.
@@ -116,7 +117,7 @@ impl Solutions {
             let mut others = exercise_numbers().filter(|number| *number != shown.get());
             others.find_map(|number| self.pending.get(number))
         });
-        Effect::new(move || {
+        effect(move || {
             let Some(answer) = next.get() else { return };
             let Ok(exercise) = Exercise::by_number(answer.view.exercise) else { return };
             let grading = Grading::new(exercise, &answer);

@@ -13,6 +13,7 @@ use crate::app::browser;
 use crate::app::context::{use_navigator, use_playback, use_player, use_run, use_url};
 use crate::app::controllers::navigator::Navigator;
 use crate::app::controllers::playback::Playback;
+use crate::app::effect::effect;
 use crate::app::state::player::PlayerState;
 use crate::app::state::run::RunState;
 use crate::app::state::url::UrlState;
@@ -41,7 +42,7 @@ pub fn listen(query: String) -> ReadSignal<String> {
         navigator: use_navigator(),
         host_query: RwSignal::new(query),
     };
-    Effect::new(move || {
+    effect(move || {
         browser::listen(&window(), "lock-simulator:command", move |event| {
             let command = event.unchecked_ref::<CustomEvent>().detail().as_string();
             if let Some((name, argument)) = command.as_ref().and_then(|text| text.split_once(' ')) {

@@ -24,6 +24,7 @@ use crate::app::components::toolbar::FigureToolbar;
 use crate::app::context::{
     use_mode, use_navigator, use_player, use_quiz, use_run, use_timeline, use_url,
 };
+use crate::app::effect::effect;
 use crate::app::lazy::views::{Chunk, Lazy};
 
 /// The URL of the main page, relative to an embedded figure.
@@ -142,7 +143,7 @@ fn ResetButton(host_query: ReadSignal<String>) -> impl IntoView {
 fn SkipButton() -> impl IntoView {
     let player = use_player();
     let mode = use_mode();
-    Effect::new(move || {
+    effect(move || {
         if !mode.get().is_in_playback() && browser::find(".skip-icon:focus").is_some() {
             browser::focus_in_place(".play");
         }

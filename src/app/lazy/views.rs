@@ -15,6 +15,7 @@ use crate::app::components::cards::StateView;
 use crate::app::components::map::Map;
 use crate::app::components::panels::compare::Compare;
 use crate::app::components::panels::faults::Faults;
+use crate::app::effect::effect;
 
 use crate::app::components::panels::options::{InlineSettings, Options};
 use crate::app::components::panels::share::Share;
@@ -43,7 +44,7 @@ chunk!(map from map: view! { <Map /> });
 chunk!(cards from cards: view! { <StateView /> });
 chunk!(actions from actions: view! { <Actions /> });
 chunk!(share from share: view! { <Share /> });
-chunk!(service_table from run: view! { <ServiceTable /> });
+chunk!(service_table from table: view! { <ServiceTable /> });
 
 /// A view whose code is fetched on demand.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -142,7 +143,7 @@ pub fn Lazy(chunk: Chunk, is_wanted: Memo<bool>) -> impl IntoView {
             load(chunk, (*container).clone(), contexts, is_fetched);
         }
     };
-    Effect::new(move || {
+    effect(move || {
         if is_wanted.get() {
             fetch();
         }

@@ -11,6 +11,7 @@ use crate::app::browser;
 use crate::app::controllers::navigator::Navigator;
 use crate::app::controllers::playback::Playback;
 use crate::app::controllers::scroller::Scroller;
+use crate::app::effect::effect;
 use crate::app::state::mode::Mode;
 use crate::app::state::player::PlayerState;
 use crate::app::state::quiz::QuizState;
@@ -57,7 +58,7 @@ impl Lesson {
 
         let address = || browser::query_string(&LessonQuery::keys());
         let in_address = move || LessonQuery::parse(&address()).0;
-        Effect::new(move || {
+        effect(move || {
             let query = lesson.query();
             let before = in_address();
             browser::set_theme(query.theme);
@@ -65,7 +66,7 @@ impl Lesson {
                 browser::set_query_string(&query.print(), query.position != before.position);
             }
         });
-        Effect::new(move || {
+        effect(move || {
             // A jump to a section of the article also fires this event.
             browser::listen(&window(), "popstate", move |_| {
                 if in_address() != lesson.query() {

@@ -42,8 +42,8 @@ pub const EXPERIMENTS: [(&str, &str); 4] = [
     ("Redlock’s clock jump", "service=redlock&scenario=clock-jump"),
 ];
 
-/// The label and the query string of the run in which the reader adds the faults.
-const PLAYED_EXPERIMENT: (&str, &str) = ("You break things", "scenario=custom&work=3");
+/// The query string of the run in which the reader adds the faults.
+const PLAYED_EXPERIMENT: &str = "scenario=custom&work=3";
 
 /// What the simulator takes over from the static HTML that it replaces.
 #[derive(Default)]
@@ -114,7 +114,7 @@ pub fn Simulator(
             <a class="start" data-id="lesson" href="learn.html">"Start the lesson"</a>
         </div>
         <div class="workbench" style=move || timeline.height_style() data-follow-up=default_follow_up>
-            <Experiments class="experiments wide-only" extra=PLAYED_EXPERIMENT />
+            <Experiments class="experiments wide-only" />
             <div class="main-column">
                 <Stage controls figure=Views().into_any()>
                     <Caption><CaptionAnnouncer offer /><Answers /><AlternativeButton offer /><PlayButton /><PreviousButton /><NextButton offer /><ActionsSlot /></Caption>
@@ -153,14 +153,9 @@ fn place_toolbar() {
     });
 }
 
-/// The links to the four experiments, as tabs.
+/// The links to the four experiments as tabs, and one more if the style sheet finds room for it.
 #[component]
-fn Experiments(
-    class: &'static str,
-    /// The label and the query string of a further tab.
-    #[prop(optional)]
-    extra: Option<(&'static str, &'static str)>,
-) -> impl IntoView {
+fn Experiments(class: &'static str) -> impl IntoView {
     let url = use_url();
     let mode = use_mode();
     let link = move |(label, query): (&'static str, &'static str)| {
@@ -170,7 +165,9 @@ fn Experiments(
         let aria_current = move || if is_current() { Some("true") } else { None };
         view! { <a href=["?", query].concat() data-id=label aria-current=aria_current>{label}</a> }
     };
-    view! { <nav class=class aria-label="Things to try">{EXPERIMENTS.into_iter().chain(extra).map(link).collect_view()}</nav> }
+    let [first, second, third, fourth] = EXPERIMENTS;
+    let tabs = [first, second, third, fourth, ("You break things", PLAYED_EXPERIMENT)];
+    view! { <nav class=class aria-label="Things to try">{tabs.map(link)}</nav> }
 }
 
 /// The line that names a workload other than the default, with the way back.

@@ -7,6 +7,7 @@ use web_sys::{Element, HtmlElement};
 
 use crate::app::browser;
 use crate::app::context::{ContextBridge, use_navigator, use_scroller, use_url};
+use crate::app::effect::effect;
 use crate::app::lazy::views::{Chunk, load};
 use crate::app::state::url::UrlState;
 
@@ -17,7 +18,7 @@ pub fn init() {
     let contexts = expect_context();
     let scroller = use_scroller();
 
-    Effect::new(move || {
+    effect(move || {
         mount_table_on_demand(url, contexts);
         browser::intercept_links(
             ".experiments a[href^='?'], .run-summary a",
@@ -67,7 +68,7 @@ fn mount_table_on_demand(url: UrlState, contexts: ContextBridge) {
     }
 
     let is_visible = browser::is_visible(ID);
-    Effect::new(move || {
+    effect(move || {
         if is_visible.get() && url.query().params != Params::default() {
             fetch();
         }

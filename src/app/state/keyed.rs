@@ -2,6 +2,8 @@
 
 use leptos::prelude::*;
 
+use crate::app::effect::effect;
+
 /// A result or an error message, stored together with the input that it is about.
 ///
 /// The value can be read only while that input is the current one. It does not return if the input
@@ -28,7 +30,7 @@ where
     /// Creates a signal without a value. `input` returns everything that a value depends on.
     pub fn new(input: impl Fn() -> I + Send + Sync + 'static) -> Self {
         let signal = KeyedSignal { input: Memo::new(move |_| input()), entry: RwSignal::new(None) };
-        Effect::new(move || {
+        effect(move || {
             let current = signal.input.get();
             if signal.entry.read().as_ref().is_some_and(|(input, _)| *input != current) {
                 signal.clear();

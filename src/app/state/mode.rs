@@ -197,7 +197,7 @@ impl Mode {
 
     /// Returns the name and value of each attribute of the root element. A default has no
     /// attribute, so that the static HTML needs none.
-    pub fn attributes(self) -> [(&'static str, Option<&'static str>); 8] {
+    pub fn attributes(self) -> [(&'static str, Option<&'static str>); 7] {
         let layout = match self.layout {
             PageLayout::Standard => None,
             PageLayout::Slides => Some("slides"),
@@ -212,7 +212,6 @@ impl Mode {
             ("data-disclosure", self.disclosure.attribute()),
             ("data-playback", self.is_in_playback().then_some("in-progress")),
             ("data-live", live),
-            ("data-selection", self.has_selection.then_some("")),
             ("data-layout", layout),
             ("data-panel", self.panel.map(Panel::attribute)),
             ("data-map", self.shows_map.then_some("")),

@@ -15,6 +15,7 @@ use locksim_view::text::run_summary;
 use super::player::PlayerState;
 use super::previewed;
 use super::url::UrlState;
+use crate::app::effect::effect;
 use crate::app::tasks::requests::{FollowUpRequest, VerdictRequest};
 use crate::app::tasks::slices::run_in_slices;
 use crate::app::tasks::worker::WorkerResource;
@@ -84,7 +85,7 @@ impl RunState {
         let is_pending = Memo::new(move |_| current().is_none());
 
         let queue = StoredValue::new_local(Vec::<(SceneSpec, Deferred)>::new());
-        Effect::new(move || {
+        effect(move || {
             let (runs, _) = requested.get();
             queue
                 .write_value()
@@ -197,7 +198,7 @@ fn long_scene(request: Memo<Option<(SceneSpec, Placement)>>) -> Memo<Option<Arc<
     let simulated = RwSignal::new(None);
     let finished = RwSignal::new(None);
 
-    Effect::new(move || {
+    effect(move || {
         simulated.set(None);
         finished.set(None);
         draft.set_value(request.get().map(|(runs, _)| PendingScene::new(runs)));

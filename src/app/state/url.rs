@@ -16,6 +16,7 @@ use web_sys::ScrollRestoration;
 
 use super::player::PlayerState;
 use crate::app::browser;
+use crate::app::effect::effect;
 
 /// How an edit is recorded in the browser history.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -257,13 +258,13 @@ impl UrlState {
 
     /// Follows the browser's history, and calls `load` with the query string after Back or Forward.
     pub fn follow_history(self, load: impl Fn(&str) + Copy + 'static) {
-        Effect::new(move || {
+        effect(move || {
             if self.player.get().has_unused_entry() {
                 self.player.send(Input::EndReservation);
                 browser::undo(false);
             }
         });
-        Effect::new(move || {
+        effect(move || {
             self.sync_history(true);
             browser::listen(&window(), "popstate", move |_| {
                 let address = browser::query_string(&PageKeys::of_run());

@@ -29,11 +29,13 @@ const BINARY: &str = "wasm32-unknown-unknown/wasm/lock-simulator.wasm";
 
 /// The bundles that most users download anyway, as (bundle name, chunk names). A module goes into
 /// the first bundle for which every listed chunk needs that module.
-const COMMON_BUNDLES: [(&str, &[&str]); 5] = [
+const COMMON_BUNDLES: [(&str, &[&str]); 6] = [
     ("common", &["page", "check"]),
     ("page", &["page"]),
-    // A figure loads this bundle too, and the page's panels should not need all of the figure's.
-    ("figure_parts", &["figure", "run"]),
+    // A figure loads the page's bundle too, and the page's panels should not need the figure's.
+    ("page", &["figure", "run"]),
+    // The table has inline figures, for which it should not need all of the figure's bundle either.
+    ("figure_parts", &["figure", "table"]),
     ("figure", &["figure"]),
     ("advice", &["advice"]),
 ];
@@ -44,10 +46,6 @@ const IDLE_CHUNK: &str = "cards";
 
 /// The chunk that loads after [`IDLE_CHUNK`], whose file has what only these two share.
 const SECOND_IDLE_CHUNK: &str = "actions";
-
-/// The chunks that mostly load after [`SECOND_IDLE_CHUNK`], whose file can therefore have what it shares
-/// with them.
-const LATER_CHUNKS: [&str; 2] = ["faults", "share"];
 
 fn main() -> Result<()> {
     let esbuild =
@@ -147,9 +145,6 @@ fn group_modules(
         if chunks.contains(IDLE_CHUNK) {
             chunks.remove(SECOND_IDLE_CHUNK);
         }
-        if chunks.contains(SECOND_IDLE_CHUNK) {
-            chunks.retain(|chunk| !LATER_CHUNKS.contains(&chunk.as_str()));
-        }
         let is_idle = chunks.contains(IDLE_CHUNK) || chunks.contains(SECOND_IDLE_CHUNK);
         if chunks.len() > 1 && is_idle {
             chunks.insert("page".into());
@@ -212,11 +207,11 @@ mod tests {
             .map(|(file, it)| format!("{file}: {}", it.join(" ")))
             .collect();
         let expected = [
-            "split_actions.wasm: dock gif",
+            "split_actions.wasm: dock",
             "split_advice.wasm: sums",
             "split_cards.wasm: meter state",
             "split_common.wasm: all",
-            "split_page.wasm: list ui",
+            "split_page.wasm: gif list ui",
             "split_share.wasm: png",
             "split_shared.wasm: both",
         ];

@@ -16,6 +16,7 @@ use selection::SelectedActions;
 
 use crate::app::context::{use_cards, use_mode, use_player, use_run, use_url};
 use crate::app::controllers::actor::Actor;
+use crate::app::effect::effect;
 use crate::app::state::panels::Panel;
 
 /// The styles come with the chunk, so that the first download does without them.
@@ -40,7 +41,7 @@ pub fn Actions() -> impl IntoView {
             && mode.panel != Some(Panel::Faults)
             && url.query().params.awaits_faults()
     });
-    Effect::new(move || {
+    effect(move || {
         if is_due.get() {
             untrack(|| actor.invite());
         }

@@ -7,6 +7,7 @@ use super::Label;
 use crate::app::browser;
 use crate::app::context::{use_playback, use_player, use_run, use_timeline};
 use crate::app::controllers::actor::Actor;
+use crate::app::effect::effect;
 
 /// The buttons that step the clock, take back an action, end the run, and end its latest fault.
 #[component]
@@ -59,7 +60,7 @@ fn follow_play_button(actor: Actor) {
     let run = use_run();
     let player = use_player();
     let is_wanted = Memo::new(move |_| player.get().wants_more());
-    Effect::new(move || {
+    effect(move || {
         if is_wanted.get() && run.scene_untracked().run.is_recurring() {
             untrack(|| actor.run_on());
         }

@@ -20,6 +20,7 @@ use strip::{StripSlider, outcome_class};
 
 use super::announcer::Announcer;
 use crate::app::context::{use_mode, use_run, use_scroller, use_url};
+use crate::app::effect::effect;
 use crate::app::tasks::slices::run_in_slices;
 
 /// The number of simulation steps to run before the map is first displayed. That is enough for the
@@ -117,7 +118,7 @@ fn locate_run(map: VisibleMap) -> Memo<Option<Selection>> {
 /// Computes the map of `base`: immediately if its runs are short, and in time slices otherwise.
 fn compute_map(base: Memo<Option<Setup>>) -> ReadSignal<Option<Arc<FailureMap>>> {
     let (map, set_map) = signal(None);
-    Effect::new(move || {
+    effect(move || {
         set_map.set(None);
         let Some(mut mapper) = base.get().as_ref().map(Mapper::new) else { return };
         let report = move |mapper: &Mapper, is_done| {

@@ -12,6 +12,7 @@ use locksim_view::text::comparison::{
 use locksim_view::text::{service_name, unsupported_reason};
 
 use crate::app::context::{use_navigator, use_run, use_timeline, use_tools, use_url};
+use crate::app::effect::effect;
 use crate::app::state::url::Change;
 
 /// The comparison panel, which lets the user choose a second run.
@@ -29,7 +30,7 @@ pub fn Compare() -> impl IntoView {
         tools.reveal_comparison();
     };
     let divergence = Memo::new(move |_| divergence_of(&run.scene()));
-    Effect::new(move || timeline.set_divergence(divergence.get().and_then(|(at, _)| at)));
+    effect(move || timeline.set_divergence(divergence.get().and_then(|(at, _)| at)));
     let selected =
         Memo::new(move |_| ComparisonTarget::current(&url.query(), url.previous_params()));
 

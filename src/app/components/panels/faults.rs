@@ -22,6 +22,7 @@ use crate::app::browser;
 use crate::app::components::field::Menu;
 use crate::app::context::{use_navigator, use_panels, use_player, use_run, use_timeline, use_url};
 use crate::app::controllers::navigator::Navigator;
+use crate::app::effect::effect;
 use crate::app::state::keyed::KeyedSignal;
 use crate::app::state::panels::Panel;
 use crate::app::state::url::Change;
@@ -96,7 +97,7 @@ pub fn Faults(
     let timeline = use_timeline();
     let run = use_run();
     let stopped_at = KeyedSignal::new(move || url.run());
-    Effect::new(move || {
+    effect(move || {
         if panels.is_open(Panel::Faults) {
             match untrack(|| timeline.now()) {
                 Some(now) => stopped_at.set(next_short_time(&run.scene_untracked().run, now)),

@@ -23,6 +23,7 @@ use crate::app::components::copy_button::CopyButton;
 use crate::app::context::{
     use_mode, use_navigator, use_panels, use_playback, use_run, use_timeline, use_url,
 };
+use crate::app::effect::effect;
 use crate::app::state::keyed::KeyedSignal;
 use crate::app::state::url::Change;
 
@@ -87,7 +88,7 @@ pub fn Share() -> impl IntoView {
     let mode = use_mode();
     let shows_cards = Memo::new(move |_| mode.get().shows_cards());
     choices.write().has_state_view = shows_cards.get_untracked();
-    Effect::new(move || choices.write().has_state_view = shows_cards.get());
+    effect(move || choices.write().has_state_view = shows_cards.get());
 
     move || panels.is_sharing().then(|| view! { <Exports choices /> })
 }

@@ -6,12 +6,16 @@ use locksim_view::diagram::{Diagram, Placement};
 use crate::app::browser;
 use crate::app::browser::canvas::{paint, use_is_printing, use_theme};
 use crate::app::context::{use_mode, use_quiz, use_run, use_timeline, use_url};
+use crate::app::effect::effect;
 use crate::app::state::quiz::QuizState;
 use crate::app::state::run::RunState;
 
 /// The width of the timeline when printed, in pixels. This is the width of an A4 page minus its
 /// margins.
 const PRINT_WIDTH: f64 = 718.0;
+
+/// The windows in which style sheets put the cards in the place of the diagram.
+const CARDS_COVER_DIAGRAM: &str = "(width < 1000px)";
 
 /// The canvas that displays the timeline's current frame.
 #[component]
@@ -28,16 +32,19 @@ pub fn Canvas(
     let theme = use_theme();
     // A printed page shows the whole run, without drag handles.
     let is_printing = use_is_printing();
+    let is_narrow = browser::matches_media(CARDS_COVER_DIAGRAM);
 
-    Effect::new(move || {
+    effect(move || {
         let Some(canvas) = canvas.get() else {
             return;
         };
+        // A hidden canvas only keeps its size.
+        let is_hidden = is_narrow.get() && mode.get().shows_cards() && !is_printing.get();
         let paint_scaled = |diagram: &Diagram, scale: f64| {
             paint(
                 &canvas,
                 (diagram.width, diagram.height),
-                &diagram.shapes,
+                if is_hidden { &[] } else { &diagram.shapes },
                 theme.get(),
                 window().device_pixel_ratio() * zoom.get() * scale,
             );

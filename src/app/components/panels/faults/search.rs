@@ -15,6 +15,7 @@ use locksim_view::text::search::{
 use locksim_view::text::{fault_names, property_clause};
 
 use crate::app::context::{use_navigator, use_url};
+use crate::app::effect::effect;
 use crate::app::state::url::Change;
 
 /// The controls for the fault search: the start button, the result and the search bounds.
@@ -38,7 +39,7 @@ pub fn Search() -> impl IntoView {
         job.start(Requester::Url);
     }
     // The request belongs to the run and the bounds for which the search was started.
-    Effect::new(move || {
+    effect(move || {
         if request().is_some() && job.state().is_none() {
             url.update_view(|view| view.search = None);
         }

@@ -5,6 +5,7 @@ use locksim_params::{Heading, Name, Participant, ViewOptions};
 use locksim_view::text::participants;
 
 use crate::app::context::use_url;
+use crate::app::effect::effect;
 
 /// A field for the heading, and one for each participant of the run.
 #[component]
@@ -52,7 +53,7 @@ fn text_field(
     });
     let input = NodeRef::<leptos::html::Input>::new();
     // An imported file changes the text too. What is being typed keeps its trailing space.
-    Effect::new(move || {
+    effect(move || {
         let text = stored.get();
         if let Some(input) = input.get()
             && input.matches(":focus") != Ok(true)

@@ -13,6 +13,7 @@ use locksim_view::text::search::SearchSummary;
 use crate::app::browser;
 use crate::app::context::{use_navigator, use_panels, use_url};
 use crate::app::controllers::navigator::Navigator;
+use crate::app::effect::effect;
 use crate::app::state::keyed::KeyedSignal;
 use crate::app::state::panels::Panel;
 use crate::app::state::url::{Change, UrlState};
@@ -88,7 +89,7 @@ impl SearchJob {
         };
 
         // Each run of this effect cancels the slices that the previous one has scheduled.
-        Effect::new(move || match job.state() {
+        effect(move || match job.state() {
             // Closing the panel suspends the search.
             Some(SearchState::Running(requester)) if panels.is_open(Panel::Faults) => {
                 job.advance(requester);
