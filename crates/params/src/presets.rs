@@ -33,6 +33,16 @@ pub enum UserChoice {
     Value(&'static Key, Value),
 }
 
+impl Params {
+    /// Returns whether this is the run of [`UserChoice::BreakThings`], before any fault. Another custom run
+    /// without faults, such as the witness of a limit, is about its outcome.
+    pub fn awaits_faults(&self) -> bool {
+        (self.scenario, self.work) == (Scenario::Custom, PLAYED_WORK)
+            && self.faults.is_empty()
+            && self.client_a == ClientABehavior::Normal
+    }
+}
+
 /// Tracks which values the user has set explicitly over a series of choices. The parameters alone
 /// do not show this: a preset may happen to have the same value, or may conflict with the user's
 /// value and replace it for a while.
@@ -66,7 +76,11 @@ impl ChoiceTracker {
         let inherited = non_preset_values(params).filter(|(key, _)| is_kept(key));
         let source =
             if choice == UserChoice::BreakThings { &without_faults(params) } else { params };
-        let after = with_values(preset, source, inherited.chain(self.user_values.iter().copied()));
+        let mut after =
+            with_values(preset, source, inherited.chain(self.user_values.iter().copied()));
+        if choice == UserChoice::BreakThings {
+            after.work = PLAYED_WORK;
+        }
 
         let is_user_set = |key: &Key| self.user_values.iter().any(|(other, _)| *other == key);
         // Keep a value that already had no effect before this choice, because an exercise may store

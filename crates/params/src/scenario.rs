@@ -107,13 +107,6 @@ impl Params {
         }
     }
 
-    /// Returns whether this is a custom run in which nothing goes wrong yet.
-    pub fn awaits_faults(&self) -> bool {
-        self.scenario == Scenario::Custom
-            && self.faults.is_empty()
-            && self.pause_meaning().is_none()
-    }
-
     /// Returns how client A differs from the other clients in this scenario.
     pub(crate) fn client_a_behavior(&self) -> ClientABehavior {
         (self.scenario.spec().client_a)(self)

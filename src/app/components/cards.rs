@@ -43,7 +43,7 @@ fn Board() -> impl IntoView {
         Some(_) | None => OptionalParts::of(&run.scene().run),
     });
     let cards = Memo::new(move |_| {
-        Cards::with_parts(&run.scene().run, now.get().unwrap_or(Time::NEVER.into()), parts.get())
+        Cards::at(&run.scene().run, now.get().unwrap_or(Time::NEVER.into()), parts.get())
     });
     let count = Memo::new(move |_| cards.read().clients.len());
     let client = move |id: ClientId| {

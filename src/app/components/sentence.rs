@@ -100,7 +100,7 @@ pub fn ShortSentence() -> impl IntoView {
     let has_duration = move || (schema::PAUSE.is_relevant)(&url.query().params);
     let suffix = move || {
         let run = url.described_run();
-        if url.offers("act") && run.params().awaits_faults() {
+        if url.is_played() && run.params().pause_meaning().is_none() {
             return granted_lease_suffix(&run) + ", and you break things";
         }
         granted_lease_suffix(&run) + &short_scenario_suffix(run.params().scenario, &run)
@@ -166,7 +166,7 @@ fn InlineSelect(field: Field) -> impl IntoView {
     let menu = move || {
         let run = url.described_run();
         if field == Field::Scenario && url.offers("act") && url.query().view.exercise == 0 {
-            let (options, current) = scenario_options_with_actions(&run);
+            let (options, current) = scenario_options_with_actions(&run, url.is_played());
             return (options, current.to_string());
         }
         (field.options(&run).unwrap_or_default(), key.kind.print(run.params().get(key)).to_string())

@@ -6,7 +6,7 @@ use web_sys::KeyboardEvent;
 
 use super::shortcuts::CONTROLS;
 use crate::app::browser;
-use crate::app::context::{use_mode, use_pauser, use_url};
+use crate::app::context::{use_mode, use_pauser, use_player, use_url};
 
 /// The button that enters full screen and presentation mode.
 #[component]
@@ -43,8 +43,16 @@ pub fn SlideControls(
     let mode = use_mode();
     let pauser = use_pauser();
 
-    let forward =
-        move || if mode.get_untracked().is_paused() { pauser.resume() } else { forward.run(()) };
+    let player = use_player();
+    let forward = move || {
+        if mode.get_untracked().is_paused() {
+            pauser.resume();
+        } else if player.get_untracked().has_live_clock_stopped() {
+            player.show_whole_run();
+        } else {
+            forward.run(());
+        }
+    };
     let leave = move || {
         url.update_view(|view| view.present = false);
         request_animation_frame(|| {

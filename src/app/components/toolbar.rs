@@ -28,6 +28,7 @@ const TOOLS: [Tool; 5] = [
 #[component]
 pub fn ToolsMenu() -> impl IntoView {
     let panels = use_panels();
+    let url = use_url();
     let player = use_player();
 
     let menu = NodeRef::<leptos::html::Div>::new();
@@ -47,6 +48,10 @@ pub fn ToolsMenu() -> impl IntoView {
     };
     let on_enter = move || {
         panels.close_all();
+        // Such a run starts anew, with its invitation.
+        if url.query_untracked().params.awaits_faults() {
+            player.send(Input::ChangeRun);
+        }
         player.seek(0.0);
     };
     view! {
@@ -162,7 +167,9 @@ fn ShareDialog() -> impl IntoView {
     // A dialog that is removed while it is open sends no event.
     on_cleanup(move || panels.set_sharing(false));
     let open = move |_| {
-        // The link includes the playback position, which must not move while it is displayed.
+        // A live run is shared as its finished run. The link of any other includes the playback position,
+        // which must not move while it is displayed.
+        player.send(Input::LeaveLiveRun);
         player.send(Input::Stop);
         panels.set_sharing(dialog.get().is_some_and(|dialog| dialog.show_modal().is_ok()));
     };

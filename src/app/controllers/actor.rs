@@ -3,7 +3,10 @@
 use std::sync::Arc;
 
 use leptos::prelude::*;
-use locksim_analysis::live::{Action, ActionError, Machine, OpenRun, actions};
+use locksim_analysis::live::{
+    Action, ActionError, Machine, OpenRun, next_short_time, with_new_fault,
+};
+use locksim_model::Time;
 use locksim_params::{Query, Resolved};
 use locksim_view::diagram::Placement;
 use locksim_view::diagram::live::{LiveRun, Occasion};
@@ -20,9 +23,11 @@ use crate::app::state::timeline::TimelineState;
 use crate::app::state::url::{Change, UrlState};
 
 /// What the page showed before an action.
+#[derive(Clone)]
 struct Checkpoint {
     query: Query,
     player: Player,
+    has_cards: bool,
     /// The index of the history entry that precedes the action's.
     entry: u32,
 }
@@ -77,7 +82,9 @@ impl Actor {
     ///
     /// Fails, and changes nothing, if the run cannot take the action.
     pub fn act(self, action: Action) -> Result<(), ActionError> {
-        let Some(open) = self.open_after(action)? else { return Ok(()) };
+        let Some(now) = self.now() else { return Ok(()) };
+        let scene = self.run.scene_untracked();
+        let open = action.apply(&scene.run, self.player.get_untracked().open_run(), now)?;
         // A selection has stopped the clock already, but an opposite needs none.
         if self.player.get_untracked().is_moving() {
             self.player.send(Input::Stop);
@@ -85,25 +92,24 @@ impl Actor {
         let player = self.player.get_untracked();
         let query = *self.url.query_untracked();
 
+        let has_cards = untrack(|| self.cards.is_open());
+
         self.panels.close_all();
         self.play(open, Occasion::Action(action), move |link| {
-            self.url.commit_action(Query { params: *link.params(), ..query });
+            self.url.commit_action(with_run(query, &link));
             let entry = browser::history_index().saturating_sub(1);
             let mut checkpoints = self.checkpoints.write_value();
             if self.url.place() == Placement::Page {
                 checkpoints.retain(|earlier| earlier.entry < entry);
             }
-            checkpoints.push(Checkpoint { query, player, entry });
+            checkpoints.push(Checkpoint { query, player, has_cards, entry });
         });
         Ok(())
     }
 
-    /// Returns the run that follows from `action`, or `None` if there is no playhead to act at.
-    fn open_after(self, action: Action) -> Result<Option<OpenRun>, ActionError> {
-        let now = untrack(|| if self.run.is_pending() { None } else { self.timeline.now() });
-        let scene = self.run.scene_untracked();
-        let player = self.player.get_untracked();
-        now.map(|now| action.apply(&scene.run, player.open_run(), now)).transpose()
+    /// Returns the time of the playhead, unless there is none or its run is being simulated.
+    fn now(self) -> Option<Time> {
+        untrack(|| if self.run.is_pending() { None } else { self.timeline.now() })
     }
 
     /// Lets a leader or a job go on after the clock has stopped.
@@ -113,7 +119,7 @@ impl Actor {
         };
         let open = live.open.continued_at(live.time_at(elapsed));
         self.play(open, Occasion::Continuation, move |link| {
-            self.url.replace(Query { params: *link.params(), ..*self.url.query_untracked() });
+            self.url.replace(with_run(*self.url.query_untracked(), &link));
         });
     }
 
@@ -140,17 +146,12 @@ impl Actor {
     ///
     /// Fails, and changes nothing, if the run cannot take another fault.
     pub fn edit_faults(self, machine: Machine) -> Result<(), ActionError> {
-        let scene = self.run.scene_untracked();
-        let Some(now) = untrack(|| self.timeline.now()) else { return Ok(()) };
-        let mut offered = actions(machine, &scene.run, now).into_iter();
-        let first = offered.find(|action| matches!(action, Action::Start(_)));
-        if let Some(action) = first
-            && let Some(open) = self.open_after(action)?
-        {
-            let end = now + scene.run.setup().profile().beyond_lease();
-            let edited = open.ended_after(&scene.run, end);
-            self.navigator.edit(Change::Step, |params| *params = *edited.params());
-        }
+        let Some(now) = self.now() else { return Ok(()) };
+        let run = &self.run.scene_untracked().run;
+        let player = self.player.get_untracked();
+        let finished = player.pace().map_or(run.resolved, |live| live.finished(run));
+        let edited = with_new_fault(&finished, machine, next_short_time(run, now))?;
+        self.navigator.navigate(Change::Step, with_run(*self.url.query_untracked(), &edited));
         self.tools.switch_on(Tool::Panel(Panel::Faults));
         Ok(())
     }
@@ -161,37 +162,58 @@ impl Actor {
             return browser::undo(false);
         }
         let last = self.checkpoints.write_value().pop();
-        if let Some(Checkpoint { query, player, .. }) = last {
-            self.url.replace(query);
-            self.restore(player);
+        if let Some(checkpoint) = last {
+            self.url.replace(checkpoint.query);
+            self.restore(checkpoint);
         }
     }
 
-    /// Restores the playhead if the history has returned to the entry before an action.
+    /// Restores the playhead if the history has come to the entry before an action. Any other entry is a
+    /// finished run.
     fn follow_history(self) {
         let entry = browser::history_index();
         let query = self.url.query_untracked().print();
         let mut checkpoints = self.checkpoints.write_value();
-        let kept = checkpoints.partition_point(|earlier| earlier.entry < entry);
-        let undone = checkpoints.drain(kept..).next();
+        let is_current =
+            |earlier: &Checkpoint| earlier.entry == entry && earlier.query.print() == query;
+        let found = checkpoints.iter().find(|earlier| is_current(earlier)).cloned();
+        // Canceling a live pause comes back to this entry, and must not start that pause again.
+        checkpoints.retain(|earlier| !is_current(earlier) || !earlier.player.awaits_resume());
         drop(checkpoints);
-        if let Some(undone) = undone
-            && undone.entry == entry
-            && undone.query.print() == query
-        {
-            self.restore(undone.player);
+
+        match found {
+            Some(checkpoint) => self.restore(checkpoint),
+            None if self.player.get_untracked().is_played() => self.player.show_whole_run(),
+            None => {}
         }
     }
 
-    fn restore(self, player: Player) {
-        let is_paused = player.awaits_resume();
-        if is_paused {
+    fn restore(self, Checkpoint { player, has_cards, .. }: Checkpoint) {
+        if has_cards {
+            self.cards.open_for_playback();
+        }
+        if player.awaits_resume() {
             self.url.reserve_entry();
         }
         self.player.send(Input::Restore(Box::new(player)));
-        // A live pause has no button that would start its clock again.
-        if is_paused {
+        self.deselect();
+    }
+
+    /// Ends the selection. A live pause then runs on, because it has no button that would start its clock.
+    pub fn deselect(self) {
+        self.player.send(Input::Deselect);
+        if self.player.get_untracked().awaits_resume() {
             self.player.run_live_clock();
         }
     }
+}
+
+/// Returns `query` with the settings of `run`. It keeps its own `pause` if that has no effect, because the
+/// one of `run` may be a stand-in's.
+fn with_run(query: Query, run: &Resolved) -> Query {
+    let mut params = *run.params();
+    if params.pause_meaning().is_none() {
+        params.pause = query.params.pause;
+    }
+    Query { params, ..query }
 }

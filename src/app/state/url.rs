@@ -101,6 +101,16 @@ impl UrlState {
         self.query.with(|query| *query.run())
     }
 
+    /// Returns whether the reader is playing the run, so that its faults are not all known.
+    pub fn is_played(self) -> bool {
+        self.is_played.get()
+    }
+
+    /// Returns whether the last edit is part of a continuous change, such as a drag. Not reactive.
+    pub fn is_adjusting(self) -> bool {
+        self.adjusting.get_value().is_some()
+    }
+
     /// Returns the run that the sentence describes. That of a played run lacks the faults, because they
     /// would tell what is yet to come.
     pub fn described_run(self) -> Resolved {

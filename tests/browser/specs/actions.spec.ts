@@ -111,6 +111,16 @@ test("two leaders crash, Undo and Back take that back, and the link is the run t
   await expect(page.locator(".notice:visible")).toHaveCount(0);
 });
 
+test("Share has the finished run, and a link without faults that is not the preset has its verdict", async ({ page }) => {
+  await openStill(page, `./?${PLAYED}`);
+  await act(page, "Client A", /^Pause A/);
+  await button(page, "Share").click();
+  await expect(caption(page)).toHaveText("B’s write is lost.");
+  await page.goto("./?scenario=custom&work=8&renew=off");
+  await expect(page.locator(".actions-slot style")).toBeAttached();
+  await expect(caption(page)).toHaveText(/is lost\.$/);
+});
+
 test("Play lets a job go on after the clock has stopped", async ({ page }) => {
   await openStill(page, `./?workload=cron&${PLAYED}`);
   await expect(caption(page)).toContainText("Tap a machine");
@@ -139,6 +149,7 @@ test("an action during Pause A yourself keeps the pause open, and Undo returns t
   await expect.poll(() => faults(page)).toMatch(/^pause:A:work~0\.25:[\d.]+,crash:B:0\.4$/);
   await button(page, "Undo").click();
   await expect(page.locator("[data-id=next]")).toContainText("Resume A");
+  await expect(page.locator(".cards")).toBeVisible();
   await page.keyboard.press("Escape");
   await expect(caption(page)).toHaveText("B’s write is lost.");
   await expect.poll(() => page.evaluate(() => [history.state ?? 0, location.search])).toEqual([0, ""]);

@@ -20,11 +20,11 @@ import {
 const play = (page: Page) => page.locator("#simulator").getByRole("button", { name: "Play", exact: true });
 const howLong = (page: Page) => page.getByRole("button", { name: "How long can A pause?" });
 
-/** Four pages, four experiments, the lesson, five settings, the state, two handles, Play, the pause, the next step, Tools and Share. A step and its marker are not counted. */
-const MAX_CONTROLS = 22;
+/** Four pages, four experiments, the lesson, five settings, the state, two handles, Play, the pause, the next step, Tools and Share. A step and its marker are not counted. A wide screen has a fifth tab. */
+const maxControls = (width: number) => (width < 1_000 ? 22 : 23);
 
 for (const { width, height } of COMMON_WINDOWS) {
-  test(`the first screen has at most ${MAX_CONTROLS} controls at ${width} x ${height}`, async ({ page }) => {
+  test(`the first screen has at most ${maxControls(width)} controls at ${width} x ${height}`, async ({ page }) => {
     const errors = collectErrors(page);
     await page.setViewportSize({ width, height });
     await open(page);
@@ -39,7 +39,7 @@ for (const { width, height } of COMMON_WINDOWS) {
           .all()
       ).map((it) => it.evaluate(isOnScreen)),
     );
-    expect(controls.filter(Boolean).length).toBeLessThanOrEqual(MAX_CONTROLS);
+    expect(controls.filter(Boolean).length).toBeLessThanOrEqual(maxControls(width));
     expect(errors).toEqual([]);
   });
 }

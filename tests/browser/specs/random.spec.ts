@@ -164,8 +164,9 @@ for (let session = 0; session < SESSIONS; session += 1) {
     const end = await memory();
     expect(end.JSHeapUsedSize - midway.JSHeapUsedSize, "heap growth in bytes").toBeLessThan(8_000_000);
 
-    // A live pause is not in the URL, so a session that ends in one cancels it.
-    await page.evaluate(() => document.querySelector<HTMLElement>("[data-live] #simulator .play")?.click());
+    // The URL has neither a live pause nor the playhead of a played run, so the session leaves both.
+    const exits = "[data-live=paused] #simulator .play, [data-id=skip]";
+    await page.evaluate((exits) => document.querySelector<HTMLElement>(exits)?.click(), exits);
     // The description of the diagram follows its first frame, and the simulation of a long run.
     const described = page.locator("#simulator:not(.waiting) .diagram").getByLabel(/^Timeline[.,] /);
     const snapshot = async () => ({

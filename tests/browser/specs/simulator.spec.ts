@@ -68,7 +68,7 @@ for (const size of COMMON_WINDOWS) {
   test(`each tab brings its run into view at ${size.width} px`, { tag: "@layout" }, async ({ page }) => {
     await page.setViewportSize(size);
     await open(page);
-    for (const tab of await page.locator(".experiments:visible a").all()) {
+    for (const tab of await page.locator(".experiments a:visible").all()) {
       await tab.click();
       await expect(tab).toHaveAttribute("aria-current", "true");
       await expectStageToFit(page);

@@ -90,7 +90,7 @@ test("a live pause hides its counter until its last caption, which names the mai
 test("playback hides its running counters from a screen reader, except for a focused one", async ({ page }) => {
   await openWithClock(page, "./?service=redlock&scenario=clock-jump");
   const play = page.locator("[data-id=play]");
-  const hidden = page.locator(":is(.cards, .scrubber, .current-state)[aria-hidden=true]");
+  const hidden = page.locator(":is(.card-contents, .scrubber, .current-state)[aria-hidden=true]");
   await play.click();
   await page.clock.runFor(4_000);
   await expect(hidden).toHaveCount(3);
@@ -106,7 +106,7 @@ test("playback hides its running counters from a screen reader, except for a foc
 test("axe finds nothing while the playhead moves", async ({ page }) => {
   await open(page);
   await page.locator("[data-id=play]").click();
-  await expect(page.locator(".cards[aria-hidden=true]")).toBeVisible();
+  await expect(page.locator(".card-contents[aria-hidden=true] .lock-card")).toBeVisible();
   expect(await axeViolations(page, ".views")).toEqual([]);
 });
 

@@ -4,9 +4,9 @@ use locksim_model::{
     ClientId, Duration, Extent, Fault, FaultKind, FaultList, OutageMode, Route, ServerId, Setup,
     Start, Target, Time,
 };
-use locksim_params::ranges;
+use locksim_params::{Resolved, ranges};
 
-use super::open_run::{OpenRun, effect, ended_at, next_short_time};
+use super::open_run::{FaultState, OpenRun, effect, ended_at, next_short_time};
 use crate::Run;
 
 /// A machine that the reader can select.
@@ -109,6 +109,24 @@ pub fn latest_opposite(run: &Run, now: Time) -> Option<Action> {
     latest.map(|fault| Action::End(*fault))
 }
 
+/// Returns the finished `run` as a custom one, with a further fault of `machine` for the reader to edit.
+///
+/// # Errors
+///
+/// Fails if a link cannot describe that run.
+pub fn with_new_fault(run: &Resolved, machine: Machine, at: Time) -> Result<Resolved, ActionError> {
+    if at > ranges::MAX_FAULT_START {
+        return Err(ActionError::TooLate);
+    }
+    let setup = run.setup();
+    let amount = setup.profile().beyond_lease().min(*ranges::FAULT.end());
+    let first = machine.faults(setup).into_iter().take(1);
+    let added = first.map(|fault| fault.with_amount(amount).with_start(Start::At(at)));
+    let faults = FaultList::of(setup.faults.iter().copied().chain(added));
+    let faults = faults.ok_or(ActionError::TooManyFaults)?;
+    Ok(run.to_custom().edit(|params| params.faults = faults))
+}
+
 /// Returns whether one opposite ends both faults.
 fn is_alike(fault: &Fault, other: &Fault) -> bool {
     let is_outage = |fault: &Fault| OutageMode::from_kind(fault.kind).is_some();
@@ -162,30 +180,35 @@ impl Action {
         }
 
         let mut faults = Vec::new();
-        let mut open = Vec::new();
+        let mut states = Vec::new();
         for (index, fault) in run.setup().faults.iter().enumerate() {
             if !has_begun(fault, run, now) {
                 continue;
             }
+            let state = before.and_then(|before| before.states.get(index));
+            let (extent, state) = match state.copied().unwrap_or(FaultState::Fixed) {
+                FaultState::Ended { at, extent, was_open } if at > now => {
+                    (extent, if was_open { FaultState::Open } else { FaultState::Fixed })
+                }
+                state => (fault.extent, state),
+            };
             if self.ends(fault) && is_in_progress(fault, run, now) {
                 faults.push(ended_at(*fault, run, at));
-                continue;
+                states.push(FaultState::Ended { at, extent, was_open: state == FaultState::Open });
+            } else {
+                faults.push(Fault { extent, ..*fault });
+                states.push(state);
             }
-            if before.is_some_and(|before| before.open.contains(&index)) {
-                open.push(faults.len());
-            }
-            faults.push(*fault);
         }
         if let Action::Start(fault) = self {
-            if fault.extent.duration().is_some() {
-                open.push(faults.len());
-            }
+            let needs_end = fault.extent.duration().is_some();
             faults.push(fault.with_start(Start::At(at)));
+            states.push(if needs_end { FaultState::Open } else { FaultState::Fixed });
         }
 
         let faults = FaultList::of(faults).ok_or(ActionError::TooManyFaults)?;
         let custom = run.resolved.to_custom().edit(|params| params.faults = faults);
-        Ok(OpenRun::of_custom(&custom, open, at))
+        Ok(OpenRun::of_custom(&custom, states, at))
     }
 
     /// Returns whether this action ends `fault`. A pause ends with its process.

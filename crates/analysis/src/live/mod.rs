@@ -6,5 +6,5 @@
 mod action;
 mod open_run;
 
-pub use action::{Action, ActionError, Machine, actions, latest_opposite};
-pub use open_run::{OpenRun, next_short_time, pause_until};
+pub use action::{Action, ActionError, Machine, actions, latest_opposite, with_new_fault};
+pub use open_run::{OpenRun, TICK, next_short_time, pause_until};

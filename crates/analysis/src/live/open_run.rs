@@ -7,7 +7,7 @@ use locksim_params::{Resolved, Scenario, ranges};
 use crate::Run;
 
 /// The resolution of simulation time.
-const TICK: Duration = Duration::from_micros(1);
+pub const TICK: Duration = Duration::from_micros(1);
 
 /// The usual precision of the times that the reader sets.
 const TENTH: Duration = Duration::from_millis(100);
@@ -20,10 +20,21 @@ const MILLISECOND: Duration = Duration::from_millis(1);
 /// The page shows its *stand-in*, in which each open fault outlasts whatever the other clients do.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct OpenRun {
-    pub(super) stand_in: Resolved,
-    /// The indices of the faults that need an end, and have yet to get one. A permanent fault needs none.
-    pub(super) open: Vec<usize>,
-    pub(super) acted_at: Time,
+    stand_in: Resolved,
+    /// The state of each of its faults.
+    pub(super) states: Vec<FaultState>,
+    acted_at: Time,
+}
+
+/// What the reader has decided about the end of a fault.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum FaultState {
+    /// It lasts for as long as the scenario says, or needs no end.
+    Fixed,
+    /// It needs an end, and has yet to get one.
+    Open,
+    /// The reader has ended it. The other fields undo that for a reader who steps back.
+    Ended { at: Time, extent: Extent, was_open: bool },
 }
 
 impl OpenRun {
@@ -37,22 +48,26 @@ impl OpenRun {
     pub fn of_scenario(run: &Resolved) -> OpenRun {
         let pause = patience(run.setup()).min(*ranges::PAUSE.end());
         let stand_in = run.edit(|params| params.pause = pause);
-        OpenRun { stand_in, open: vec![0], acted_at: Time::ZERO }
+        OpenRun { stand_in, states: vec![FaultState::Open], acted_at: Time::ZERO }
     }
 
     /// Opens a custom run at `acted_at`. A leader or a job goes on for long enough to act again.
-    pub(super) fn of_custom(run: &Resolved, open: Vec<usize>, acted_at: Time) -> OpenRun {
+    pub(super) fn of_custom(run: &Resolved, states: Vec<FaultState>, acted_at: Time) -> OpenRun {
         let setup = run.setup();
         let amount = (acted_at.since(Time::ZERO) + patience(setup)).min(*ranges::FAULT.end());
-        let extend = |index, fault: Fault| {
-            Some(if open.contains(&index) { fault.with_amount(amount) } else { fault })
+        let extend = |index: usize, fault: Fault| {
+            Some(if states.get(index) == Some(&FaultState::Open) {
+                fault.with_amount(amount)
+            } else {
+                fault
+            })
         };
         let mut stand_in = run.edit(|params| params.faults = params.faults.filter_map(extend));
         if setup.workload.kind().repeats() {
             let ahead = periods_ahead(setup) + setup.max_work_duration() + OpenRun::IDLE_DURATION;
             stand_in = stand_in.with_min_duration(acted_at.since(Time::ZERO) + ahead);
         }
-        OpenRun { stand_in, open, acted_at }
+        OpenRun { stand_in, states, acted_at }
     }
 
     /// Opens a custom run that has no faults, just after its first holder has begun to work.
@@ -66,7 +81,7 @@ impl OpenRun {
     /// Returns the same run, for a reader who goes on watching it at `now`.
     #[must_use]
     pub fn continued_at(&self, now: Time) -> OpenRun {
-        OpenRun::of_custom(&self.stand_in, self.open.clone(), now)
+        OpenRun::of_custom(&self.stand_in, self.states.clone(), now)
     }
 
     /// Returns the run to show, as if the reader did nothing more.
@@ -86,7 +101,7 @@ impl OpenRun {
 
     /// Returns whether some fault needs an end.
     pub fn needs_end(&self) -> bool {
-        !self.open.is_empty()
+        self.states.contains(&FaultState::Open)
     }
 
     /// Returns the time up to which no open fault of a played run ends in the stand-in.
@@ -105,8 +120,12 @@ impl OpenRun {
         }
 
         let at = (now + TICK).round_up(TENTH);
-        let end = |index, fault| {
-            Some(if self.open.contains(&index) { ended_at(fault, run, at) } else { fault })
+        let end = |index: usize, fault| {
+            Some(if self.states.get(index) == Some(&FaultState::Open) {
+                ended_at(fault, run, at)
+            } else {
+                fault
+            })
         };
         self.stand_in.edit(|params| params.faults = params.faults.filter_map(end))
     }

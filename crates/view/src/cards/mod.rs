@@ -69,12 +69,7 @@ pub struct Cards {
 
 impl Cards {
     /// Returns the cards for a moment of a run that [has cards](has_cards).
-    pub fn at(run: &Run, moment: impl Into<Moment>) -> Cards {
-        Cards::with_parts(run, moment, OptionalParts::of(run))
-    }
-
-    /// Returns the cards like [`Cards::at`], but with these optional parts.
-    pub fn with_parts(run: &Run, moment: impl Into<Moment>, parts: OptionalParts) -> Cards {
+    pub fn at(run: &Run, moment: impl Into<Moment>, parts: OptionalParts) -> Cards {
         let moment = moment.into();
         let snapshot = &Snapshot::of(run, moment);
         let is_over = moment.at >= run.end && moment.pending_event.is_none();

@@ -42,10 +42,14 @@ impl MenuOption {
 }
 
 /// Returns the entries of the scenario menu where the reader can act, and the keyword of the current one.
-pub fn scenario_options_with_actions(run: &Resolved) -> (Vec<MenuOption>, &'static str) {
+/// `is_played` says that the reader is adding faults to `run`, which lacks them.
+pub fn scenario_options_with_actions(
+    run: &Resolved,
+    is_played: bool,
+) -> (Vec<MenuOption>, &'static str) {
     let mut options = Field::Scenario.options(run).unwrap_or_default();
     let mut current = run.params().scenario.keyword();
-    if run.params().awaits_faults() {
+    if run.params().awaits_faults() || (is_played && run.params().pause_meaning().is_none()) {
         options.retain(|option| option.keyword != current);
         current = MenuOption::BREAK_THINGS;
     }

@@ -19,7 +19,7 @@ use locksim_view::diagram::{
     select_keyframes, text_width,
 };
 
-use crate::support::{live_pause, menus::menu_runs};
+use crate::support::{cards_at, live_pause, menus::menu_runs};
 use crate::support::{story_of, verdict_of};
 
 fn runs() -> impl Iterator<Item = Run> {
@@ -46,10 +46,6 @@ fn single_updates() -> impl Iterator<Item = Run> {
 
 fn writers(sheet: &Sheet, state: LineState) -> Vec<ClientId> {
     sheet.lines.iter().filter(|line| line.state == state).filter_map(|line| line.writer).collect()
-}
-
-fn cards_at(run: &Run, at: Time) -> Cards {
-    Cards::at(run, at)
 }
 
 fn keyframes(run: &Run) -> Vec<Playhead> {
@@ -268,7 +264,7 @@ fn cards_at_each_keyframe_match_their_snapshot() -> std::fmt::Result {
         let run = Run::of(&resolve_query(query));
         writeln!(text, "{query}")?;
         for Playhead { caption, now, .. } in keyframes(&run).into_iter().skip(1) {
-            write!(text, "  {caption}\n{}", describe(&Cards::at(&run, now)))?;
+            write!(text, "  {caption}\n{}", describe(&cards_at(&run, now)))?;
         }
         writeln!(text, "  At the end\n{}", describe(&cards_at(&run, Time::NEVER)))?;
     }
@@ -463,7 +459,7 @@ fn servers_recall_their_keys_only_once_the_run_is_over() {
     let expected = ["had A", "had A", "A then B", "had B", "had B"];
     assert_eq!(contents(cards_at(&run, Time::NEVER)), expected);
     for playhead in keyframes(&run).iter().filter(|playhead| playhead.now.at < run.end) {
-        let tiles = Cards::at(&run, playhead.now).lock.tiles;
+        let tiles = cards_at(&run, playhead.now).lock.tiles;
         assert!(tiles.iter().all(|tile| tile.past_owners.is_empty()), "{}", playhead.caption);
     }
 }

@@ -3,7 +3,9 @@
 use std::fmt::Write as _;
 
 use locksim_analysis::Run;
-use locksim_analysis::live::{Action, ActionError, Machine, OpenRun, actions, latest_opposite};
+use locksim_analysis::live::{
+    Action, ActionError, Machine, OpenRun, actions, latest_opposite, with_new_fault,
+};
 use locksim_model::{
     ClientId, Duration, EventKind, FaultList, ServerId, ServiceKind, Start, Time, WorkloadKind,
 };
@@ -195,7 +197,7 @@ fn assert_same_past(one: &Run, other: &Run, now: Time, context: &str) {
     let is_running = |at: &Time| *at < one.end.min(other.end) && has_cards(one.setup());
     let times = events.iter().step_by(events.len() / 12 + 1).map(|event| event.0);
     for at in times.chain([now]).filter(is_running) {
-        let [old, new] = [one, other].map(|run| Cards::with_parts(run, at, OptionalParts::of(one)));
+        let [old, new] = [one, other].map(|run| Cards::at(run, at, OptionalParts::of(one)));
         assert_eq!(old, new, "{context} at {at}");
     }
 }
@@ -392,6 +394,33 @@ fn scenario_keeps_the_faults_that_have_begun_and_one_in_progress_can_end_early()
 }
 
 #[test]
+fn action_after_a_step_back_opens_the_faults_that_were_ended_later() {
+    for (start, end, expected) in
+        [("Pause", "Resume", "Resume A"), ("Crash", "Restart", "Restart A")]
+    {
+        let started = Session::invited("scenario=custom&work=3").press(A, start);
+        let ended = started.at_end().press(A, end);
+        let again =
+            Session { ms: started.ms, ..ended }.press(B, "Disconnect").press(B, "Reconnect");
+        let opposite = latest_opposite(&again.run, again.now() + Duration::from_secs(15));
+        assert!(
+            opposite.is_some_and(|it| label_of(it, &again.run).starts_with(expected)),
+            "{start}"
+        );
+    }
+}
+
+#[test]
+fn new_fault_for_the_editor_keeps_all_others() {
+    let run = resolve_query("scenario=custom&faults=pause:A:0.3:8,crash:B:6");
+    let edited = with_new_fault(&run, B, Time::ZERO + Duration::from_secs(1));
+    assert_eq!(
+        edited,
+        Ok(resolve_query("scenario=custom&faults=pause:A:0.3:8,crash:B:6,pause:B:1:6"))
+    );
+}
+
+#[test]
 fn pause_ends_with_its_process() {
     let paused = Session::invited("scenario=custom&work=3").press(A, "Pause");
     let restarted = paused.press(A, "Crash").until("acquires").press(A, "Restart");
@@ -425,4 +454,5 @@ fn preset_has_no_faults_and_goes_with_its_scenario() {
     }
     let played = *resolve_query("scenario=custom&work=3&faults=crash:A:1").params();
     assert!(ChoiceTracker::default().apply(&played, BreakThings).awaits_faults());
+    assert!(!resolve_query("scenario=custom&work=8&renew=off").params().awaits_faults());
 }

@@ -34,7 +34,8 @@ pub fn PlayedButtons(actor: Actor) -> impl IntoView {
     };
     let skip = move |_| {
         keep_focus();
-        player.show_whole_run();
+        // An action is recorded only once its run has been simulated.
+        run.when_ready(move || player.show_whole_run());
     };
     let opposite_button = move |action: Action| {
         let on_click = move |_| {
@@ -48,7 +49,7 @@ pub fn PlayedButtons(actor: Actor) -> impl IntoView {
         <div class="played">
             <button class="btn step" aria-label="Previous" on:click=move |_| playback.step(-1)>"‹"</button>
             <button class="btn step" aria-label="Next" on:click=move |_| playback.step(1)>"›"</button>
-            <button class="btn" data-id="undo" disabled=is_untouched on:click=undo>"Undo"</button>
+            <button class="btn" data-id="undo" disabled=move || is_untouched.get() || run.is_pending() on:click=undo>"Undo"</button>
             <button class=move || class(opposite.get().is_none()) data-id="skip" on:click=skip>"Skip to the end"</button>
             {move || opposite.get().map(opposite_button)}
         </div>

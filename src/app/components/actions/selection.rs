@@ -4,7 +4,6 @@ use leptos::prelude::*;
 use locksim_analysis::live::{ActionError, Machine, actions};
 use locksim_model::ServerId;
 use locksim_params::schema;
-use locksim_view::player::Input;
 use locksim_view::text::actions::{action_error, machine_name, selection_heading};
 use wasm_bindgen::JsCast as _;
 use web_sys::KeyboardEvent;
@@ -12,14 +11,13 @@ use web_sys::KeyboardEvent;
 use super::Label;
 use super::machine_button::use_select;
 use crate::app::browser;
-use crate::app::context::{use_mode, use_player, use_run, use_timeline, use_url};
+use crate::app::context::{use_mode, use_run, use_timeline, use_url};
 use crate::app::controllers::actor::Actor;
 
 /// The actions on `machine` at the playhead, which stands still for as long as they are shown.
 #[component]
 pub fn SelectedActions(actor: Actor, machine: Machine) -> impl IntoView {
     let url = use_url();
-    let player = use_player();
     let select = use_select();
     let scene = use_run().scene_untracked();
     let timeline = use_timeline();
@@ -43,11 +41,7 @@ pub fn SelectedActions(actor: Actor, machine: Machine) -> impl IntoView {
     };
 
     let cancel = move || {
-        player.send(Input::Deselect);
-        // A live pause has no button that would start its clock again.
-        if player.get_untracked().awaits_resume() {
-            player.run_live_clock();
-        }
+        actor.deselect();
         let origin = if let Machine::Server(_) = machine { Machine::Service } else { machine };
         focus_soon(format!(".machine[data-id='{}']", machine_name(origin)));
     };

@@ -1,11 +1,11 @@
 //! The instants at which the clock of a live run changes its pace, and their timing.
 
 use locksim_analysis::Run;
+use locksim_analysis::live::TICK;
 use locksim_analysis::sort::CompactSort as _;
 use locksim_model::activity::Activity;
 use locksim_model::{ClientId, EventKind, Interval, Time};
 
-use super::TICK;
 use crate::diagram::clock::reading_ms;
 use crate::diagram::story::{FLIGHT_MS, Keyframe, KeyframeKind};
 use crate::text::live;

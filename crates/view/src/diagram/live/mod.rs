@@ -22,9 +22,6 @@ use super::axis::TimeAxis;
 use super::clock::{PlaybackClock, Still};
 use super::story::Playhead;
 
-/// The resolution of simulation time.
-const TICK: Duration = Duration::from_micros(1);
-
 /// The time that the axis of a live run covers.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Horizon {

@@ -1,13 +1,13 @@
 //! *Pause A yourself*, which is one more way to set `pause`.
 
 use locksim_analysis::Run;
-use locksim_analysis::live::OpenRun;
+use locksim_analysis::live::{OpenRun, TICK};
 use locksim_model::{ClientId, Duration, Interval, StorageCheckKind, Time};
 use locksim_params::{PauseMeaning, Resolved};
 
 use super::cues::{Cue, cues_within, schedule};
 use super::stop::{is_ended_early, stop_after};
-use super::{Horizon, LiveRun, TICK};
+use super::{Horizon, LiveRun};
 use crate::diagram::scene::Placement;
 use crate::diagram::story::select_keyframes;
 use crate::text::live::{self, ClockStopReason};

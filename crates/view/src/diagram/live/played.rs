@@ -1,12 +1,12 @@
 //! Paces a played run from one action to where its clock stops.
 
 use locksim_analysis::Run;
-use locksim_analysis::live::{Action, OpenRun};
+use locksim_analysis::live::{Action, OpenRun, TICK};
 use locksim_model::{Duration, Interval, Time};
 
 use super::cues::{Cue, cues_within, schedule};
 use super::stop::stop_after;
-use super::{Horizon, LiveRun, TICK};
+use super::{Horizon, LiveRun};
 use crate::diagram::clock::LOOKING_MS;
 use crate::diagram::story::{Keyframe, all_keyframes};
 use crate::text::{intro_caption, played};
@@ -60,9 +60,17 @@ impl LiveRun {
             Interval { from: now.max(Time::ZERO + TICK) - TICK, ..span },
         );
         ahead.retain(|cue| cue.at > now || (own_event.is_some() && cue.event > own_event));
+        let all = ahead.clone();
         let mut ahead = without_repetitions(ahead);
         let last = ahead.last().map_or(now, |cue| cue.at);
         let stop = stop(&open, run, span, last).max(last + TICK);
+        // The job at which the clock stops has the caption of its start, although that repeats.
+        if run.workload().is_scheduled()
+            && let Some(tenure) = run.tenure_at(stop)
+        {
+            let is_in_job = |cue: &Cue| last < cue.at && (tenure.span.from..stop).contains(&cue.at);
+            ahead.extend(all.into_iter().filter(is_in_job).take(1));
+        }
         ahead.insert(0, Cue::new(now, Some(opening)));
         ahead.push(Cue::new(stop, Some(played::stop_caption(run, stop))));
         let duration_ms = schedule(&mut ahead, start_ms, LOOKING_MS);

@@ -6,14 +6,14 @@ use locksim_params::{Query, Scenario};
 use locksim_test_support::{
     any_setups, long_setups, mixed_setups, query_string, restart_setups, sample, sweep,
 };
-use locksim_view::cards::{Cards, has_cards};
+use locksim_view::cards::has_cards;
 use locksim_view::diagram::{
     DrawOptions, HandleKind, Layout, PendingScene, Placement, Scene, SceneSpec, animation_frames,
     draw,
 };
 use locksim_view::text::Verdict;
 
-use crate::support::lesson_queries;
+use crate::support::{cards_at, lesson_queries};
 
 const LONG_QUERY: &str =
     "workload=leader&scenario=outage&pause=48h&clients=5&service=kubernetes&retry-work=on";
@@ -96,7 +96,7 @@ fn random_runs_render_without_a_panic() {
                     &DrawOptions { playhead: Some(&playhead), ..DrawOptions::new(width, layout) },
                 );
                 if has_cards(run.setup()) {
-                    Cards::at(run, playhead.now.at);
+                    cards_at(run, playhead.now.at);
                 }
             }
         };

@@ -4,9 +4,11 @@ pub mod layout;
 pub mod menus;
 
 use locksim_analysis::live::OpenRun;
+use locksim_analysis::snapshot::Moment;
 use locksim_analysis::{Run, explain};
 use locksim_params::{Resolved, ResolvedQuery};
 use locksim_test_support::SimulatedRun;
+use locksim_view::cards::{Cards, OptionalParts};
 use locksim_view::course::{Example, LessonPosition};
 use locksim_view::diagram::Story;
 use locksim_view::diagram::live::LiveRun;
@@ -68,4 +70,9 @@ pub fn live_pause(run: &Resolved) -> (Run, LiveRun) {
     let stand_in = Run::of(open.stand_in());
     let live = LiveRun::of_pause(open, &stand_in).expect("the stand-in reaches its pause");
     (stand_in, live)
+}
+
+/// Returns the cards for a moment of a run, with the parts that it needs.
+pub fn cards_at(run: &Run, moment: impl Into<Moment>) -> Cards {
+    Cards::at(run, moment, OptionalParts::of(run))
 }

@@ -123,7 +123,9 @@ pub fn time_axis(frame: &Frame) -> Drawing {
 
     let mut from = frame.left;
     let breaks: Vec<(f64, f64)> =
-        frame.axis.breaks().map(|(l, r)| (frame.left + l, frame.left + r)).collect();
+        (frame.axis.breaks().map(|(l, r)| (frame.left + l, frame.left + r)))
+            .filter(|&(_, right)| right <= known_x(frame))
+            .collect();
     for &(left, right) in &breaks {
         drawing += horizontal(Layer::Text, from, left, y, stroke) + slash(left) + slash(right);
         from = right;
@@ -174,7 +176,14 @@ fn tick_times(frame: &Frame) -> Vec<Time> {
         let first = from.as_micros().div_ceil(step);
         (first..=to.as_micros() / step).map(move |index| Time::from_micros(index * step))
     });
-    ticks.collect()
+    ticks.filter(|&at| frame.x(at) <= known_x(frame)).collect()
+}
+
+/// Returns the x coordinate up to which the axis has ticks and breaks. In a live run, the place of a break
+/// would tell when the next thing happens.
+fn known_x(frame: &Frame) -> f64 {
+    let is_revealing = frame.axis.breaks().next().is_some() && !frame.is_decided(Time::NEVER);
+    if is_revealing { frame.playhead_x() } else { f64::INFINITY }
 }
 
 fn ticks(frame: &Frame, y: f64, breaks: &[(f64, f64)]) -> Drawing {
