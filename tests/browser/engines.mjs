@@ -59,7 +59,10 @@ let port = 4_450;
 for (const name of (process.env.ENGINES ?? "firefox,webkit").split(",")) {
   describe(name, () => {
     const { driver, capabilities, env } = engines[name];
-    const server = spawn(driver, [`--port=${++port}`], { stdio: "ignore", env: { ...process.env, ...env, FONTCONFIG_FILE } });
+    const server = spawn(driver, [`--port=${++port}`], {
+      stdio: "ignore",
+      env: { ...process.env, ...env, FONTCONFIG_FILE },
+    });
     const url = `http://127.0.0.1:${port}`;
     let page;
 

@@ -111,7 +111,9 @@ test("two leaders crash, Undo and Back take that back, and the link is the run t
   await expect(page.locator(".notice:visible")).toHaveCount(0);
 });
 
-test("Share has the finished run, and a link without faults that is not the preset has its verdict", async ({ page }) => {
+test("Share has the finished run, and a link without faults that is not the preset has its verdict", async ({
+  page,
+}) => {
   await openStill(page, `./?${PLAYED}`);
   await act(page, "Client A", /^Pause A/);
   await button(page, "Share").click();

@@ -73,7 +73,10 @@ test("a link to a custom run shows its diagram first, and its verdict with the c
   await expect(caption(page)).toHaveText("Nothing is lost.");
 });
 
-test(`the cards and the actions load without a press, and need at most ${CARDS} and ${ACTIONS} kB`, async ({ page, baseURL }) => {
+test(`the cards and the actions load without a press, and need at most ${CARDS} and ${ACTIONS} kB`, async ({
+  page,
+  baseURL,
+}) => {
   const { size } = trackRequests(page, baseURL!);
   await page.goto("./");
   await expect(page.locator(".actions-slot style")).toBeAttached();
