@@ -7,4 +7,4 @@ mod action;
 mod open_run;
 
 pub use action::{Action, ActionError, Machine, actions, latest_opposite, with_new_fault};
-pub use open_run::{OpenRun, TICK, next_short_time, pause_until};
+pub use open_run::{OpenRun, TENTH, TICK, next_short_time, pause_until};

@@ -9,8 +9,8 @@ use crate::Run;
 /// The resolution of simulation time.
 pub const TICK: Duration = Duration::from_micros(1);
 
-/// The usual precision of the times that the reader sets.
-const TENTH: Duration = Duration::from_millis(100);
+/// The usual precision of the times that the reader sets, and so the most by which a press is rounded up.
+pub const TENTH: Duration = Duration::from_millis(100);
 
 /// The finest precision of those times.
 const MILLISECOND: Duration = Duration::from_millis(1);

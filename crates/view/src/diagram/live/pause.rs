@@ -1,8 +1,8 @@
 //! *Pause A yourself*, which is one more way to set `pause`.
 
 use locksim_analysis::Run;
-use locksim_analysis::live::{OpenRun, TICK};
-use locksim_model::{ClientId, Duration, Interval, StorageCheckKind, Time};
+use locksim_analysis::live::{OpenRun, TENTH, TICK};
+use locksim_model::{ClientId, Interval, StorageCheckKind, Time};
 use locksim_params::{PauseMeaning, Resolved};
 
 use super::cues::{Cue, cues_within, schedule};
@@ -11,9 +11,6 @@ use super::{Horizon, LiveRun};
 use crate::diagram::scene::Placement;
 use crate::diagram::story::select_keyframes;
 use crate::text::live::{self, ClockStopReason};
-
-/// The most by which a press is rounded up.
-const ROUNDING: Duration = Duration::from_millis(100);
 
 /// Returns whether `run` is a single update whose scenario pauses client A.
 pub fn has_pause(run: &Resolved) -> bool {
@@ -50,7 +47,7 @@ impl LiveRun {
         cues.push(Cue::new(stop, Some(live::stop_caption(run, stop, reason))));
 
         let duration_ms = schedule(&mut cues, 0.0, 0.0);
-        let horizon = Horizon::Linear(stop + ROUNDING + run.end.since(pause.to));
+        let horizon = Horizon::Linear(stop + TENTH + run.end.since(pause.to));
         Some(LiveRun { open, cues, horizon, start_ms: 0.0, duration_ms })
     }
 }
