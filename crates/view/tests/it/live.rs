@@ -238,7 +238,8 @@ fn lease_drains_while_two_captions_are_read_whatever_its_duration() {
 fn reader_who_waits_sees_the_loss_within_22_seconds_and_on_the_same_axis() {
     let paused = Paused::of("");
     let run = paused.resumed(f64::MAX);
-    let (story, axis) = (story_of(&run), paused.live.horizon.axis(&paused.run, 500.0));
+    let story = story_of(&run);
+    let axis = paused.live.horizon.axis(&paused.run, 500.0);
     assert!(run.last_lost_update().is_some() && run.end < axis.end());
     let resumed_at = run.scenario_pause().expect("the run has a pause").to;
     let [resume, loss] = [story.first_from(resumed_at), story.before_decisive_write() + 1]

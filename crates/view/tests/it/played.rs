@@ -114,9 +114,12 @@ fn label_of(action: Action, run: &Run) -> String {
 
 fn machines(run: &Run) -> Vec<Machine> {
     let count = run.setup().servers();
-    let servers = ServerId::first(count).filter(|_| count > 1).map(Machine::Server);
-    let clients = run.setup().client_ids().map(Machine::Client);
-    clients.chain([Machine::Service]).chain(servers).collect()
+    let mut machines: Vec<Machine> = run.setup().client_ids().map(Machine::Client).collect();
+    machines.push(Machine::Service);
+    if count > 1 {
+        machines.extend(ServerId::first(count).map(Machine::Server));
+    }
+    machines
 }
 
 /// The random choices behind one action: how far the clock has run, the machine and the action. One in
@@ -125,7 +128,10 @@ type Choice = (f64, Index, Index, u8);
 
 fn pick(run: &Run, now: Time, (_, machine, action, kind): Choice) -> Action {
     let offered = actions(*machine.get(&machines(run)), run, now);
-    latest_opposite(run, now).filter(|_| kind == 0).unwrap_or(*action.get(&offered))
+    match latest_opposite(run, now) {
+        Some(opposite) if kind == 0 => opposite,
+        Some(_) | None => *action.get(&offered),
+    }
 }
 
 /// One action, with the run and the playhead before it.
@@ -294,7 +300,8 @@ fn link_opens_without_a_notice_as_the_run_that_was_played() {
 #[test]
 fn clock_only_advances_and_each_caption_stays_a_second_longer_than_it_takes_to_read() {
     for Turn { after, .. } in random_turns() {
-        let (live, link) = (&after.live, after.link());
+        let live = &after.live;
+        let link = after.link();
         let frames = (0..=200).map(|frame| live.duration_ms * f64::from(frame) / 200.0);
         assert!(frames.map(|ms| live.time_at(ms)).is_sorted(), "{link}");
         for [from, to] in after.caption_times().array_windows() {
