@@ -50,16 +50,17 @@ fn lint_rust(sh: &Shell, log: &Log) -> Result<()> {
     // The harness compiles only on Linux.
     let workspace = cfg!(target_os = "linux").then_some("--workspace");
     let wasm = ["--target", WASM_TARGET, "--no-default-features"];
+    let options = ["--locked", "--profile=lint"];
     log.run(cmd!(sh, "cargo fmt --all --check"))?;
-    log.run(cmd!(sh, "cargo clippy --locked {workspace...} --all-targets -- {level}"))?;
+    log.run(cmd!(sh, "cargo clippy {options...} {workspace...} --all-targets -- {level}"))?;
     // `serve` uses the first feature, and `build` the second.
     for feature in ["csr", "split"] {
         log.run(cmd!(
             sh,
-            "cargo clippy --locked --bin lock-simulator {wasm...} --features {feature} -- {level}"
+            "cargo clippy {options...} --bin lock-simulator {wasm...} --features {feature} -- {level}"
         ).env(RUSTFLAGS_VAR, PREVIEW_RUSTFLAGS))?;
     }
-    log.run(cmd!(sh, "cargo doc --locked {workspace...} --no-deps").env("RUSTDOCFLAGS", level))
+    log.run(cmd!(sh, "cargo doc {options...} {workspace...} --no-deps").env("RUSTDOCFLAGS", level))
 }
 
 /// Checks the licenses, sources and notices of the dependencies. Advisories change without a commit
@@ -86,16 +87,21 @@ fn update_notices(sh: &Shell, log: &Log, about: &Path) -> Result<()> {
     // Offline, cargo-about reads only the crates’ own files, so every machine gets the same text.
     log.run(cmd!(sh, "cargo fetch --locked"))?;
     let settings = "--config=xtask/notices/about.toml";
+    let template = "xtask/notices/template.hbs";
+    let scratch = sh.create_temp_dir()?;
+    let output = scratch.path().join("notices.txt");
     let mut stale = Vec::new();
     for (folder, product) in [("assets", site), ("crates/cli", cli)] {
-        let file = format!("{folder}/generated/third-party-notices.txt");
-        let committed = sh.read_file(&file)?;
-        let generate = cmd!(sh, "{about} generate --frozen --fail {settings} {product...}");
-        log.run(generate.args(["--output-file", &file, "xtask/notices/template.hbs"]))?;
+        log.run(cmd!(
+            sh,
+            "{about} generate --frozen --fail {settings} {product...} --output-file {output} {template}"
+        ))?;
         // Git would convert the line endings that some licenses have.
-        let notices = sh.read_file(&file)?.replace("\r\n", "\n");
-        sh.write_file(&file, &notices)?;
-        if notices != committed {
+        let notices = sh.read_file(&output)?.replace("\r\n", "\n");
+        // A build may be reading the file, so it is written only if it has changed.
+        let file = format!("{folder}/generated/third-party-notices.txt");
+        if notices != sh.read_file(&file)? {
+            sh.write_file(&file, &notices)?;
             stale.push(file);
         }
     }
