@@ -11,6 +11,15 @@ const DISABLED_FEATURES = [
   // Every new window would load the popups of its address bar, which takes longer than our page.
   "WebUIOmniboxPopup",
   "WebUIOmniboxAimPopup",
+  // Every test has a new context, and so would start a spare process that it never uses.
+  "SpareRendererForSitePerProcess",
+  // These harden the allocator or return its memory early, which slows down every page.
+  "PartitionAllocBackupRefPtr",
+  "PartitionAllocDanglingPtr",
+  "PartitionAllocEventuallyZeroFreedMemory",
+  "PartitionAllocMemoryReclaimer",
+  "PartitionAllocSchedulerLoopQuarantine",
+  "PartitionAllocWithAdvancedChecks",
   // This list replaces Playwright's own, of which these affect navigation, input or frames.
   "AvoidUnnecessaryBeforeUnloadCheckSync",
   "DestroyProfileOnBrowserClose",
