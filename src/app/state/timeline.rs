@@ -36,6 +36,8 @@ pub struct TimelineState {
     scale: RwSignal<Option<Arc<Scene>>>,
     /// The markers that the list of steps asks for.
     markers: RwSignal<Markers>,
+    /// Whether open cards take the place of the diagram, rather than standing beside it.
+    is_covered: RwSignal<bool>,
     axis: Memo<Arc<TimeAxis>>,
     frame: Memo<Arc<Frame>>,
 }
@@ -56,18 +58,18 @@ impl TimelineState {
         let horizon = Memo::new(move |_| player.get().horizon());
         let is_live = Memo::new(move |_| mode.get().is_live());
         let first_scene = scene_before_actions(run, player);
-        let steady_height = move || Some(first_scene.get()?.height(width.get()));
-        let shown_scale = move || {
+        let steady_height = Memo::new(move |_| Some(first_scene.get()?.height(width.get())));
+        let shown_scale = Memo::new(move |_| {
             let fitting = |height: f64| height / run.scene().height(width.get());
-            steady_height().map_or(1.0, fitting).min(1.0)
-        };
+            steady_height.get().map_or(1.0, fitting).min(1.0)
+        });
         let axis = memo_without_eq(move |_| {
             let scene = run.scene();
             let scale = scale.get();
             let peer = scale.as_ref().map(|earlier| &earlier.run);
             let peer = peer.filter(|earlier| scene.should_keep_scale_of(earlier));
             let fitted = drag.fault_axis().unwrap_or_else(|| scene.shared_axis(peer, width.get()));
-            let live_width = fitted.width() + width.get() / shown_scale() - width.get();
+            let live_width = fitted.width() + width.get() / shown_scale.get() - width.get();
             let live = horizon.get().map(|horizon| horizon.axis(&scene.run, live_width));
             // An early resume can lead to a retry, for which the axis has no room.
             live.filter(|axis| is_live.get() || scene.run.end < axis.end()).unwrap_or(fitted)
@@ -84,16 +86,17 @@ impl TimelineState {
                 || quiz.question().is_some()
                 || player.get().verdict_override().is_some();
             // The fault editor draws over the diagram.
-            let is_covered = panels.is_open(Panel::Faults);
+            let has_overlay = panels.is_open(Panel::Faults);
             // The lesson's slides have no list of steps, and their audience no pointer.
             let is_unexplained = url.place() == Placement::Lesson && url.is_presenting();
-            if has_other_text || is_covered || is_unexplained {
+            if has_other_text || has_overlay || is_unexplained {
                 Markers::Hidden
             } else {
                 markers.get()
             }
         });
 
+        let is_covered = RwSignal::new(false);
         let shows_cards = Memo::new(move |_| mode.get().shows_cards());
         let frame = memo_without_eq(move |previous| {
             // The whole of a stand-in would show the future while the next one is simulated.
@@ -123,13 +126,14 @@ impl TimelineState {
             // Only the main page has room for the flags that mark the losing durations.
             let has_flags = handle.is_some() && scene.placement == Placement::Page;
             let follow_up = if has_flags { run.follow_ups().recent() } else { None };
-            let scale = shown_scale();
-            let mut diagram = scene.diagram(SceneOptions {
+            let scale = shown_scale.get();
+            let handles = handles.get();
+            let options = SceneOptions {
                 width: width.get(),
                 scale,
                 axis: &axis,
                 playhead: playhead.as_ref(),
-                handles: &handles.get(),
+                handles: &handles,
                 has_drag_hint: !drag.has_dragged(),
                 // The cards say the same, and a bubble knows what follows.
                 has_speech_bubbles: !shows_cards.get() && !is_live.get(),
@@ -139,14 +143,17 @@ impl TimelineState {
                     .as_ref()
                     .map_or(&[], |follow_up| &follow_up.reply.loss_intervals),
                 diverges_at: divergence.get(),
-            });
-            if let Some(height) = steady_height() {
+            };
+            let is_unseen = playhead.is_some() && shows_cards.get() && is_covered.get();
+            let mut diagram =
+                if is_unseen { scene.outline(options) } else { scene.diagram(options) };
+            if let Some(height) = steady_height.get() {
                 diagram.height = height / scale;
             }
             Frame { diagram, playhead, scale }
         });
 
-        TimelineState { width, divergence, scale, markers, axis, frame }
+        TimelineState { width, divergence, scale, markers, is_covered, axis, frame }
     }
 
     /// Keeps the time scale of `scene` for runs that differ from it only in a duration, unless the
@@ -205,6 +212,13 @@ impl TimelineState {
     pub fn set_width(self, width: f64) {
         if width != self.width.get_untracked() {
             self.width.set(width);
+        }
+    }
+
+    /// Sets whether open cards hide the diagram, whose frames then have no shapes during playback.
+    pub fn set_covered(self, is_covered: bool) {
+        if is_covered != self.is_covered.get_untracked() {
+            self.is_covered.set(is_covered);
         }
     }
 

@@ -18,7 +18,7 @@ use super::question::Question;
 use super::story::{Playhead, Story};
 use super::timeline::{
     ComparedRun, Diagram, DrawOptions, Handle, HandleKind, Lanes, Layout, draw, draw_still,
-    handles, has_same_client_behavior,
+    handles, has_same_client_behavior, outline,
 };
 use crate::text::comparison::{both_titles, comparison_title};
 use crate::text::{Verdict, client_view_verdict, describe_names, verdict};
@@ -350,6 +350,12 @@ impl Scene {
     /// Draws the scene, either at a playback position or in full.
     pub fn diagram(&self, options: SceneOptions) -> Diagram {
         self.diagram_with(options, draw)
+    }
+
+    /// Returns the size, the lanes and the axis of [`Scene::diagram`], which takes far less time than its
+    /// shapes. The scene must have no comparison run.
+    pub fn outline(&self, options: SceneOptions) -> Diagram {
+        self.diagram_with(options, outline)
     }
 
     fn diagram_with(

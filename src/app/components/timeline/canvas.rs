@@ -33,18 +33,17 @@ pub fn Canvas(
     // A printed page shows the whole run, without drag handles.
     let is_printing = use_is_printing();
     let is_narrow = browser::matches_media(CARDS_COVER_DIAGRAM);
+    effect(move || timeline.set_covered(is_narrow.get() && !is_printing.get()));
 
     effect(move || {
         let Some(canvas) = canvas.get() else {
             return;
         };
-        // A hidden canvas only keeps its size.
-        let is_hidden = is_narrow.get() && mode.get().shows_cards() && !is_printing.get();
         let paint_scaled = |diagram: &Diagram, scale: f64| {
             paint(
                 &canvas,
                 (diagram.width, diagram.height),
-                if is_hidden { &[] } else { &diagram.shapes },
+                &diagram.shapes,
                 theme.get(),
                 window().device_pixel_ratio() * zoom.get() * scale,
             );

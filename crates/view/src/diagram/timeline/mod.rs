@@ -78,6 +78,24 @@ pub(crate) fn draw_still(run: &Run, options: &DrawOptions) -> Diagram {
     draw_with(run, options, |_| Drawing::default())
 }
 
+/// Lays out a run as [`draw`] does, but without shapes, handles or markers.
+pub(crate) fn outline(run: &Run, options: &DrawOptions) -> Diagram {
+    let lanes = Lanes::new(run, options);
+    let axis_left = lanes.sizes.gutter + 1.0;
+    let axis_width = options.width - 1.0 - axis_left;
+    let fixed = options.axis.filter(|axis| (axis.width() - axis_width).abs() < 0.5);
+    Diagram {
+        width: options.width,
+        height: lanes.height,
+        shapes: Vec::new(),
+        axis: fixed.cloned().unwrap_or_else(|| TimeAxis::new(&[run], axis_width)),
+        axis_left,
+        lanes,
+        handle_positions: Vec::new(),
+        markers: Vec::new(),
+    }
+}
+
 /// Draws the parts that only playback, a quiz or a drag shows.
 type Overlays = fn(&Frame) -> Drawing;
 
@@ -89,13 +107,16 @@ fn draw_with(run: &Run, options: &DrawOptions, overlays: Overlays) -> Diagram {
 }
 
 fn draw_single_run(run: &Run, options: &DrawOptions, overlays: Overlays) -> Diagram {
-    let lanes = Lanes::new(run, options);
-    let left = lanes.sizes.gutter + 1.0;
-    let right = options.width - 1.0;
-    let fixed = options.axis.filter(|axis| (axis.width() - (right - left)).abs() < 0.5);
-    let axis = fixed.cloned().unwrap_or_else(|| TimeAxis::new(&[run], right - left));
-    let frame =
-        &Frame { run, options, lanes: &lanes, storage: &lanes.storage, axis: &axis, left, right };
+    let outline = outline(run, options);
+    let frame = &Frame {
+        run,
+        options,
+        lanes: &outline.lanes,
+        storage: &outline.lanes.storage,
+        axis: &outline.axis,
+        left: outline.axis_left,
+        right: options.width - 1.0,
+    };
 
     let handle_positions = parts::handle_positions(frame);
     let drawing = parts::lanes(frame)
@@ -103,17 +124,7 @@ fn draw_single_run(run: &Run, options: &DrawOptions, overlays: Overlays) -> Diag
         + parts::time_axis(frame)
         + overlays(frame);
     let PlacedDrawing { shapes, markers } = place(frame, drawing);
-
-    Diagram {
-        width: options.width,
-        height: lanes.height,
-        shapes,
-        axis,
-        axis_left: left,
-        lanes,
-        handle_positions,
-        markers,
-    }
+    Diagram { shapes, handle_positions, markers, ..outline }
 }
 
 /// Returns whether the clients behave identically in both runs, so that only storage differs.
