@@ -100,6 +100,11 @@ impl Duration {
         Duration(Time(self.0).round_up(step).0)
     }
 
+    /// Returns the nearest whole number of `step`s, which must not be zero. A half rounds up.
+    pub const fn div_round(self, step: Duration) -> u64 {
+        self.0.saturating_add(step.0 / 2) / step.0
+    }
+
     /// Subtracts `other`, or returns zero if `other` is longer.
     pub const fn saturating_sub(self, other: Duration) -> Duration {
         Duration(self.0.saturating_sub(other.0))

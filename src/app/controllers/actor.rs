@@ -196,12 +196,17 @@ impl Actor {
             self.url.reserve_entry();
         }
         self.player.send(Input::Restore(Box::new(player)));
-        self.deselect();
+        self.continue_live_pause();
     }
 
-    /// Ends the selection. A live pause then runs on, because it has no button that would start its clock.
+    /// Ends the selection.
     pub fn deselect(self) {
         self.player.send(Input::Deselect);
+        self.continue_live_pause();
+    }
+
+    /// Runs the clock of a live pause on, because that has no button that would start it.
+    fn continue_live_pause(self) {
         if self.player.get_untracked().awaits_resume() {
             self.player.run_live_clock();
         }

@@ -9,10 +9,12 @@ import {
   expectStageToFit,
   expectToFit,
   open,
+  scrollsHorizontally,
   stepLog,
   useTool,
   WINDOWS,
 } from "../simulator";
+import { installTranslator, unmarkedText } from "../translator";
 
 const PLAYED = "scenario=custom&work=3";
 
@@ -175,6 +177,24 @@ test("a played run has no accessibility violations, and is offered once both wri
   await expect(caption(page)).toContainText("Tap a machine");
   await expect(page.locator(".cards")).toBeVisible();
   expect(await axeViolations(page)).toEqual([]);
+});
+
+test("the actions work at 320 px, with reduced motion and on a translated page", async ({ page }) => {
+  const errors = collectErrors(page);
+  await page.setViewportSize({ width: 320, height: 568 });
+  await page.emulateMedia({ reducedMotion: "reduce" });
+  await installTranslator(page, "fonts");
+  await openStill(page, `./?${PLAYED}`);
+  await page.locator(".cards .machine[data-id='Client A']").click();
+  for (const offered of await page.locator(".selection button").all()) await expectToFit(offered);
+  expect(await scrollsHorizontally(page)).toBe(false);
+
+  await page.locator(".selection .action").first().click();
+  await expect.poll(() => faults(page)).toMatch(/^pause:A:/);
+  await expect.poll(() => unmarkedText(page)).toContain("Resume A");
+  await page.locator("[data-id=opposite]").click();
+  await expect.poll(() => unmarkedText(page)).toContain("Client A resumes");
+  expect(errors).toEqual([]);
 });
 
 test("a figure has the actions only with act, and keeps its height", { tag: "@layout" }, async ({ page }) => {

@@ -38,6 +38,12 @@ pub enum ActionError {
     TooLate,
 }
 
+/// Returns the servers that are machines of their own. A single server is [`Machine::Service`].
+pub fn separate_servers(setup: &Setup) -> impl Iterator<Item = ServerId> + use<> {
+    let count = setup.servers();
+    ServerId::first(if count > 1 { count } else { 0 })
+}
+
 impl Machine {
     /// Returns the faults that the reader can start on this machine.
     fn faults(self, setup: &Setup) -> Vec<Fault> {
@@ -70,7 +76,7 @@ impl Machine {
             Machine::Service => {
                 let failover = Fault::new(FaultKind::Failover, Target::Service, Extent::Instant);
                 faults.extend([Fault::outage(Duration::ZERO), failover]);
-                if profile.servers == 1 {
+                if separate_servers(setup).next().is_none() {
                     faults.extend(of_server(ServerId::FIRST));
                 }
             }

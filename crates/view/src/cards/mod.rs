@@ -119,7 +119,7 @@ fn format_tenths(duration: Duration) -> String {
         99_950..5_997_000 => (6_000, "min"),
         _ => (360_000, "h"),
     };
-    let tenths = (duration.as_millis() + tenth_millis / 2) / tenth_millis;
+    let tenths = duration.div_round(Duration::from_millis(tenth_millis));
     format!("{}.{}\u{a0}{unit}", tenths / 10, tenths % 10)
 }
 

@@ -1,7 +1,7 @@
 //! The labels of the machines that the reader can select, and of their actions.
 
-use locksim_analysis::live::{Action, ActionError, Machine};
-use locksim_model::{Duration, FaultKind, FaultList, Setup, Target, Time};
+use locksim_analysis::live::{Action, ActionError, Machine, TENTH};
+use locksim_model::{FaultKind, FaultList, Setup, Target, Time};
 use locksim_params::ranges;
 
 use super::names::{backend_name, format_instant};
@@ -27,9 +27,7 @@ pub fn machine_name(machine: Machine) -> String {
 
 /// Returns the heading above the actions on `machine` at the playhead `now`.
 pub fn selection_heading(machine: Machine, now: Time) -> String {
-    let half_step = Duration::from_millis(50);
-    let tenths = (now + half_step).since(Time::ZERO).as_millis() / 100;
-    let rounded = Time::ZERO + Duration::from_millis(tenths * 100);
+    let rounded = Time::ZERO + TENTH * now.since(Time::ZERO).div_round(TENTH);
     format!("{}, at {}", machine_name(machine), format_instant(rounded))
 }
 

@@ -4,7 +4,8 @@ use std::fmt::Write as _;
 
 use locksim_analysis::Run;
 use locksim_analysis::live::{
-    Action, ActionError, Machine, OpenRun, actions, latest_opposite, with_new_fault,
+    Action, ActionError, Machine, OpenRun, actions, latest_opposite, separate_servers,
+    with_new_fault,
 };
 use locksim_model::{
     ClientId, Duration, EventKind, FaultList, ServerId, ServiceKind, Start, Time, WorkloadKind,
@@ -14,7 +15,9 @@ use locksim_params::{Keyword as _, Params, Resolved, Scenario};
 use locksim_test_support::{resolve_query, sample, sweep};
 use locksim_view::cards::{Cards, OptionalParts, has_cards};
 use locksim_view::diagram::live::{LiveRun, Occasion};
-use locksim_view::diagram::{DrawOptions, Layout, Placement, Scene, SceneSpec, draw, reading_ms};
+use locksim_view::diagram::{
+    DrawOptions, Layout, Placement, Scene, SceneOptions, SceneSpec, draw, reading_ms,
+};
 use locksim_view::text::actions::{action_error, action_label};
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
@@ -113,13 +116,9 @@ fn label_of(action: Action, run: &Run) -> String {
 }
 
 fn machines(run: &Run) -> Vec<Machine> {
-    let count = run.setup().servers();
-    let mut machines: Vec<Machine> = run.setup().client_ids().map(Machine::Client).collect();
-    machines.push(Machine::Service);
-    if count > 1 {
-        machines.extend(ServerId::first(count).map(Machine::Server));
-    }
-    machines
+    let clients = run.setup().client_ids().map(Machine::Client);
+    let servers = separate_servers(run.setup()).map(Machine::Server);
+    clients.chain([Machine::Service]).chain(servers).collect()
 }
 
 /// The random choices behind one action: how far the clock has run, the machine and the action. One in
@@ -462,4 +461,27 @@ fn preset_has_no_faults_and_goes_with_its_scenario() {
     let played = *resolve_query("scenario=custom&work=3&faults=crash:A:1").params();
     assert!(ChoiceTracker::default().apply(&played, BreakThings).awaits_faults());
     assert!(!resolve_query("scenario=custom&work=8&renew=off").params().awaits_faults());
+}
+
+#[test]
+fn outline_behind_the_cards_has_the_size_lanes_and_axis_of_the_diagram() {
+    for service in ["etcd", "redlock"] {
+        let invited = Session::invited(&format!("service={service}&scenario=custom&work=3"));
+        let session = invited.press(A, "Disconnect").at_end();
+        let spec = SceneSpec::of(&Resolved::default().into()).with_stand_in(&session.live.open);
+        let scene = Scene::from_spec(&spec, Placement::Page);
+        let axis = scene.axis(358.0);
+        let playhead = session.live.playhead_at(session.ms);
+        let options = SceneOptions {
+            playhead: Some(&playhead),
+            scale: 0.8,
+            ..SceneOptions::new(358.0, &axis)
+        };
+
+        let [diagram, outline] = [scene.diagram(options), scene.outline(options)];
+        assert!(outline.shapes.is_empty() && !diagram.shapes.is_empty());
+        assert_eq!((outline.width, outline.height), (diagram.width, diagram.height));
+        assert_eq!(outline.axis.x(session.now()), diagram.axis.x(session.now()));
+        assert_eq!(outline.lanes, diagram.lanes);
+    }
 }

@@ -1,8 +1,7 @@
 //! Selects a machine by its card or its tile.
 
 use leptos::prelude::*;
-use locksim_analysis::live::Machine;
-use locksim_model::ServerId;
+use locksim_analysis::live::{Machine, separate_servers};
 use web_sys::Element;
 
 use super::machine_button::{machine_button, use_select};
@@ -54,8 +53,7 @@ fn select_by_tile() {
         let index =
             std::iter::successors(Some(tile), Element::previous_element_sibling).count() - 1;
         // The tiles of a failover are no servers of a multi-server lock.
-        let count = run.scene_untracked().run.setup().servers();
-        let server = if count > 1 { ServerId::first(count).nth(index) } else { None };
+        let server = separate_servers(run.scene_untracked().run.setup()).nth(index);
         select(server.map_or(Machine::Service, Machine::Server));
     });
 }

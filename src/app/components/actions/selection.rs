@@ -1,7 +1,7 @@
 //! The actions of the selected machine, which take the place of the caption and the buttons.
 
 use leptos::prelude::*;
-use locksim_analysis::live::{ActionError, Machine, actions};
+use locksim_analysis::live::{ActionError, Machine, actions, separate_servers};
 use locksim_model::ServerId;
 use locksim_params::schema;
 use locksim_view::text::actions::{action_error, machine_name, selection_heading};
@@ -33,8 +33,7 @@ pub fn SelectedActions(actor: Actor, machine: Machine) -> impl IntoView {
     };
     let action_buttons = actions(machine, &scene.run, now).into_iter().map(action_button);
 
-    let count = scene.run.setup().servers();
-    let listed = if machine == Machine::Service && count > 1 { count } else { 0 };
+    let servers = (machine == Machine::Service).then(|| separate_servers(scene.run.setup()));
     let server_button = |server: ServerId| {
         let on_click = move |_| select(Machine::Server(server));
         view! { <button class="btn server" on:click=on_click><small>"Server"</small> " " <span>{server.number().to_string()}</span></button> }
@@ -68,7 +67,7 @@ pub fn SelectedActions(actor: Actor, machine: Machine) -> impl IntoView {
             {move || error.get().map(|reason| view! { <p class="refusal" role="alert">{action_error(reason)}</p> })}
             <div class="selection-actions">
                 {action_buttons.collect_view()}
-                {ServerId::first(listed).map(server_button).collect_view()}
+                {servers.into_iter().flatten().map(server_button).collect_view()}
             </div>
             <button class="txt" hidden=!has_editor on:click=edit>"More"</button>
             <button class="txt" on:click=move |_| cancel()>"Cancel"</button>

@@ -29,7 +29,7 @@ impl Cue {
 }
 
 /// Returns the cues strictly within `span` in order of time, given the keyframes of `run`.
-pub fn cues_within(run: &Run, keyframes: Vec<Keyframe>, span: Interval) -> Vec<Cue> {
+pub fn cues_within(run: &Run, keyframes: &[Keyframe], span: Interval) -> Vec<Cue> {
     let mut cues = Vec::new();
     for keyframe in keyframes {
         let is_expiry = keyframe.kind == KeyframeKind::LeaseExpiry;
@@ -39,7 +39,10 @@ pub fn cues_within(run: &Run, keyframes: Vec<Keyframe>, span: Interval) -> Vec<C
         }
         let paused = if is_expiry { paused_holder(run, keyframe.at) } else { None };
         let Some(holder) = paused else {
-            cues.push(Cue { event: keyframe.event, ..Cue::new(at, Some(keyframe.caption)) });
+            cues.push(Cue {
+                event: keyframe.event,
+                ..Cue::new(at, Some(keyframe.caption.clone()))
+            });
             continue;
         };
         // Another caption says enough for the time that the lease drains.

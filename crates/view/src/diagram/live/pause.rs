@@ -41,7 +41,7 @@ impl LiveRun {
         let pause = run.scenario_pause()?;
         let (stop, reason) = stop(&open, run, Interval { to: pause.to - TICK, ..pause });
 
-        let mut cues = cues_within(run, select_keyframes(run), pause);
+        let mut cues = cues_within(run, &select_keyframes(run), pause);
         cues.retain(|cue| cue.at < stop);
         cues.insert(0, Cue::new(pause.from, Some(live::start_caption(run, pause.from))));
         cues.push(Cue::new(stop, Some(live::stop_caption(run, stop, reason))));

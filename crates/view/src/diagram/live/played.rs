@@ -38,7 +38,7 @@ impl LiveRun {
         let keyframes = all_keyframes(run, played::event_caption);
         let (mut cues, start_ms) = match before {
             Some((live, elapsed_ms)) => (live.reached(elapsed_ms).to_vec(), elapsed_ms + 1.0),
-            None => past(run, keyframes.clone(), now),
+            None => past(run, &keyframes, now),
         };
         let own = match occasion {
             Occasion::Action(action) => keyframe_of(action, run, &keyframes, now),
@@ -56,7 +56,7 @@ impl LiveRun {
         let span = Interval { from: now, to: open.limit() };
         let mut ahead = cues_within(
             run,
-            keyframes,
+            &keyframes,
             Interval { from: now.max(Time::ZERO + TICK) - TICK, ..span },
         );
         ahead.retain(|cue| cue.at > now || (own_event.is_some() && cue.event > own_event));
@@ -82,7 +82,7 @@ impl LiveRun {
 }
 
 /// Returns the cues before the first action at `now`, and the playback time at which they end.
-fn past(run: &Run, keyframes: Vec<Keyframe>, now: Time) -> (Vec<Cue>, f64) {
+fn past(run: &Run, keyframes: &[Keyframe], now: Time) -> (Vec<Cue>, f64) {
     let mut cues = cues_within(run, keyframes, Interval { from: Time::ZERO, to: now });
     let intro = Some(intro_caption(run.workload()).to_string());
     cues.insert(0, Cue::new(Time::ZERO, intro.clone()));
