@@ -58,7 +58,7 @@ export default defineConfig({
   forbidOnly: Boolean(process.env.CI),
   retries: 0,
   workers: 2,
-  reporter: [["list"], ["./totals.ts"]],
+  reporter: [["list"], ["./totals.ts"], ["./variants.ts"]],
   use: {
     baseURL: site,
     // Fail fast on an unusable control instead of waiting for the test timeout.
