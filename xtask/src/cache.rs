@@ -14,31 +14,9 @@ use anyhow::{Context as _, Result};
 /// interrupted installation is never mistaken for a complete one. If two processes need the same
 /// tool concurrently, the second waits for the first and reuses its installation.
 pub fn get_or_install(name: &str, install: impl FnOnce(&Path) -> Result<()>) -> Result<PathBuf> {
-    install_in(&cache()?, name, install)
-}
-
-/// Waits until no other process installs `name`, and keeps others from that until the result is
-/// dropped. It is for what is installed outside the cache.
-pub fn lock(name: &str) -> Result<File> {
-    lock_in(&cache()?, name)
-}
-
-fn cache() -> Result<PathBuf> {
     let cache = cache_dir(|variable| env::var_os(variable))
         .context("no cache directory for tools: set LOCK_SIMULATOR_CACHE")?;
-    Ok(path::absolute(cache)?)
-}
-
-fn lock_in(cache: &Path, name: &str) -> Result<File> {
-    fs::create_dir_all(cache).with_context(|| format!("cannot create {}", cache.display()))?;
-    // The file lock is released when this process exits, even if it crashes.
-    let lock = cache.join(format!("{name}.lock"));
-    let lock = File::create(&lock).with_context(|| format!("cannot create {}", lock.display()))?;
-    if lock.try_lock().is_err() {
-        println!("Waiting for another process to install {name}");
-        lock.lock().context("cannot lock the tool cache")?;
-    }
-    Ok(lock)
+    install_in(&path::absolute(cache)?, name, install)
 }
 
 fn install_in(
@@ -51,7 +29,14 @@ fn install_in(
         return Ok(installed);
     }
 
-    let _lock = lock_in(cache, name)?;
+    fs::create_dir_all(cache).with_context(|| format!("cannot create {}", cache.display()))?;
+    // The file lock is released when this process exits, even if it crashes.
+    let lock = cache.join(format!("{name}.lock"));
+    let lock = File::create(&lock).with_context(|| format!("cannot create {}", lock.display()))?;
+    if lock.try_lock().is_err() {
+        println!("Waiting for another process to install {name}");
+        lock.lock().context("cannot lock the tool cache")?;
+    }
     if installed.is_dir() {
         return Ok(installed);
     }
@@ -129,19 +114,6 @@ mod tests {
             second.expect("the second run reuses the installation")
         );
         fs::remove_dir_all(cache).expect("the temporary directory can be removed");
-    }
-
-    #[test]
-    fn lock_excludes_others_until_it_is_dropped() -> Result<()> {
-        let cache = scratch_dir("lock");
-        let lock = lock_in(&cache, "npm")?;
-        let other = File::open(cache.join("npm.lock"))?;
-        assert!(other.try_lock().is_err());
-        drop(lock);
-        // A child that another test is starting shares the lock for a moment, so this waits.
-        other.lock()?;
-        drop(other);
-        Ok(fs::remove_dir_all(cache)?)
     }
 
     #[test]

@@ -31,9 +31,6 @@ const MIN_NODE_VERSION: u32 = 26;
 /// The version of Trunk. The checksums in [`trunk_release`] change with it.
 const TRUNK_VERSION: &str = "0.21.14";
 
-/// The name of the lock on the toolchain, which two rustup processes must not change at the same time.
-const RUSTUP_LOCK: &str = "rust-components";
-
 /// The compilation target of the web app.
 pub const WASM_TARGET: &str = "wasm32-unknown-unknown";
 
@@ -178,7 +175,6 @@ pub fn require_npm(sh: &Shell) -> Result<PathBuf> {
 /// Installs the npm packages in `folder`, unless they are newer than its lockfile.
 pub fn require_npm_packages(sh: &Shell, folder: &str) -> Result<()> {
     let npm = require_npm(sh)?;
-    let _lock = cache::lock("npm-packages")?;
     let _folder = sh.push_dir(folder);
     let modified_at =
         |file| sh.current_dir().join(file).metadata().and_then(|metadata| metadata.modified()).ok();
@@ -206,7 +202,6 @@ pub fn python_packages(sh: &Shell, requirements: &str) -> Result<PathBuf> {
 
 /// Installs the WebAssembly target if it is missing.
 pub fn require_wasm_target(sh: &Shell) -> Result<()> {
-    let _lock = cache::lock(RUSTUP_LOCK)?;
     let libraries =
         cmd!(sh, "rustc --print target-libdir --target {WASM_TARGET}").quiet().read()?;
     if Path::new(&libraries).is_dir() { Ok(()) } else { rustup_add(sh, "target", WASM_TARGET) }
@@ -214,7 +209,6 @@ pub fn require_wasm_target(sh: &Shell) -> Result<()> {
 
 /// Installs rustfmt and Clippy if they are missing.
 pub fn require_linters(sh: &Shell) -> Result<()> {
-    let _lock = cache::lock(RUSTUP_LOCK)?;
     for (component, program) in [("rustfmt", "fmt"), ("clippy", "clippy")] {
         let probe = cmd!(sh, "cargo {program} --version").quiet().ignore_stdout().ignore_stderr();
         if probe.run().is_err() {
