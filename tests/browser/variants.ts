@@ -1,4 +1,4 @@
-import type { Reporter, Suite, TestCase, TestRun } from "@playwright/test/reporter";
+import type { Reporter, Suite, TestRun } from "@playwright/test/reporter";
 
 /**
  * A reporter that splits a run in two. The variants of a test are the cases that one `test` call declares
@@ -10,12 +10,7 @@ export default class Variants implements Reporter {
     if (!part) return;
     if (part !== "sample" && part !== "rest") throw new Error(`VARIANTS is “${part}”. Expected sample or rest.`);
 
-    const tests = new Map<string, TestCase[]>();
-    for (const variant of suite.allTests()) {
-      const declaration = `${variant.location.file}:${variant.location.line}`;
-      tests.set(declaration, [...(tests.get(declaration) ?? []), variant]);
-    }
-
+    const tests = Map.groupBy(suite.allTests(), ({ location }) => `${location.file}:${location.line}`);
     for (const [index, variants] of [...tests.values()].entries()) {
       // Taking turns gives the sample a share of every window, theme and font.
       const sampled = variants[index % variants.length];
