@@ -178,7 +178,7 @@ impl SessionService {
         let Some(rate) = slew else { return };
         self.clock.slew(context.now, by, rate);
         for session in &self.queue {
-            self.schedule_expiry_check(session.process, session.deadline, context);
+            self.schedule_check(session.process, context);
         }
         self.schedule_lock_delay_check(context);
     }
@@ -262,7 +262,6 @@ impl SessionService {
         for index in 0..self.queue.len() {
             let process = self.queue[index].process;
             self.extend_session(process, LeaseOrigin::Restart, context);
-            self.schedule_node_check(process, context);
         }
         self.schedule_lock_delay_check(context);
         for (process, request, sent_at) in std::mem::take(&mut self.buffered_requests) {
@@ -348,7 +347,7 @@ impl SessionService {
             node_deadline: None,
         });
         self.reschedule_lock_delay_check(context);
-        self.schedule_expiry_check(process, deadline, context);
+        self.schedule_check(process, context);
 
         if self.holder_session().is_some_and(|holder| holder.process == process) {
             self.grant(context);
@@ -438,13 +437,16 @@ impl SessionService {
         if let Some(session) = self.queue.iter_mut().find(|session| session.process == process) {
             session.deadline = deadline;
             context.begin_lease(process, origin);
-            self.schedule_expiry_check(process, deadline, context);
+            self.schedule_check(process, context);
         }
     }
 
-    /// Schedules a check for the time at which the service detects that `deadline` has passed.
-    fn schedule_expiry_check(&self, process: ProcessId, deadline: Time, context: &mut Context) {
-        let at = self.clock.time_of_reading(self.rules.expiry_detected_at(deadline));
+    /// Schedules the only check of a session, for when the service detects that it has expired or that
+    /// its node has failed, whichever comes first.
+    fn schedule_check(&self, process: ProcessId, context: &mut Context) {
+        let Some(session) = self.session(process) else { return };
+        let expiry = self.clock.time_of_reading(self.rules.expiry_detected_at(session.deadline));
+        let at = session.node_deadline.map_or(expiry, |failure| failure.min(expiry));
         context.schedule_lease_check(ServerId::FIRST, process, at);
     }
 

@@ -11,25 +11,21 @@ impl SessionService {
     /// Starts the timeout of a client's host when it is partitioned, and cancels it when that heals.
     pub fn observe_node(&mut self, client: ClientId, context: &mut Context) {
         let Some(timeout) = self.rules.node_timeout else { return };
-        for session in self.queue.iter_mut().filter(|session| session.process.client == client) {
-            if context.network.is_partitioned(client, ServerId::FIRST) {
-                let at = *session.node_deadline.get_or_insert(context.now + timeout);
-                context.schedule_lease_check(ServerId::FIRST, session.process, at);
-            } else {
-                session.node_deadline = None;
+        let is_partitioned = context.network.is_partitioned(client, ServerId::FIRST);
+        for index in 0..self.queue.len() {
+            let session = &mut self.queue[index];
+            if session.process.client != client {
+                continue;
             }
+            let deadline = session.node_deadline.unwrap_or(context.now + timeout);
+            session.node_deadline = if is_partitioned { Some(deadline) } else { None };
+            self.schedule_check(self.queue[index].process, context);
         }
     }
 
     /// Returns when the host of a partitioned holder counts as failed.
     pub fn holder_node_deadline(&self) -> Option<Time> {
         self.holder_session()?.node_deadline
-    }
-
-    pub(super) fn schedule_node_check(&self, process: ProcessId, context: &mut Context) {
-        if let Some(at) = self.session(process).and_then(|session| session.node_deadline) {
-            context.schedule_lease_check(ServerId::FIRST, process, at);
-        }
     }
 
     /// Ends a client's session if its host has been unreachable for too long.
