@@ -146,6 +146,11 @@ impl ServerId {
         (0..count).map(ServerId)
     }
 
+    /// Iterates over the servers of a lock that has `count`, unless a single one is the whole service.
+    pub fn separate(count: u8) -> impl Iterator<Item = ServerId> {
+        ServerId::first(if count > 1 { count } else { 0 })
+    }
+
     /// Returns the zero-based index.
     pub fn index(self) -> usize {
         usize::from(self.0)

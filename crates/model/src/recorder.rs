@@ -516,8 +516,12 @@ impl Recorder {
         if let (Some(period), Some(waiter)) = (&mut period, claimant) {
             let unseen = period.lease.from..self.clients[waiter.index()].lease_observed_at;
             let mut streaks = self.causes.failed_messages.iter();
-            let blinding = streaks
-                .rfind(|streak| streak.header.client == waiter && unseen.contains(&streak.last));
+            // The renewals of a former holder would not have shown it the record.
+            let blinding = streaks.rfind(|streak| {
+                streak.header.client == waiter
+                    && streak.header.topic != MessageTopic::Renewal
+                    && unseen.contains(&streak.last)
+            });
             period.restarted_by = blinding.map(|streak| streak.fault);
         }
         let starting = self.starting.and_then(|started| started.id);

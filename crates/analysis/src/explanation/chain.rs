@@ -58,7 +58,12 @@ impl Chain {
     pub fn parts(&self) -> Vec<&Step> {
         let mut parts: Vec<&Step> = self.complications.iter().chain(&self.steps).collect();
         // A restart can share the event of the exit that it follows.
-        parts.compact_sort_by_key(|part| (part.event, matches!(part.kind, StepKind::Restart(..))));
+        let rank = |part: &Step| match part.kind {
+            StepKind::JobMissed(_) => 2,
+            StepKind::Restart(..) => 1,
+            _ => 0,
+        };
+        parts.compact_sort_by_key(|part| (part.event, rank(part)));
         parts
     }
 
@@ -165,6 +170,12 @@ impl<'a> ChainBuilder<'a> {
     pub fn is_needed(&self, cause: Cause, chain: &Chain) -> bool {
         self.diagnosis.violations.iter().any(|violation| violation.depends_on(cause))
             && !shifts_faults(self.run, &[cause], &Vec::from_iter(chain.faults()), self.budget)
+    }
+
+    /// Returns whether the violation that the headline reports depends on `fault`.
+    pub fn is_decisive(&self, fault: &ObservedFault) -> bool {
+        let decisive = self.diagnosis.decisive_violation();
+        decisive.is_some_and(|violation| violation.depends_on(Cause::Fault(fault.fault)))
     }
 
     /// Returns whether the worst that happens is that a leader stalls, and then continues.
@@ -490,8 +501,13 @@ impl<'a> ChainBuilder<'a> {
             let clients = self.first_and_last(&overlap.clients, from);
             clients.is_some_and(|[first, _]| std::ptr::eq(first, attempt))
         });
-        let keeps_working =
-            overlap.and_then(|overlap| ending::keeps_working(run, attempt, overlap.span.from));
+        // Without a violation, the point is what has kept the overlap from doing harm.
+        let keeps_working = match overlap {
+            Some(overlap) if self.diagnosis.decisive_violation().is_some() => {
+                ending::keeps_working(run, attempt, overlap.span.from)
+            }
+            Some(_) | None => None,
+        };
         self.follow(index, None, keeps_working.or_else(|| self.ending(attempt)))
     }
 
@@ -531,13 +547,20 @@ impl<'a> ChainBuilder<'a> {
             .or_else(|| failed().next())
     }
 
-    /// Returns the first tenure that a fault threatens, or else the first of all. A fault that a client
-    /// feels takes precedence.
+    /// Returns the first tenure that a fault threatens, or else the first of all. One that survives only
+    /// by luck takes precedence, and then a fault that a client feels.
     fn most_eventful_tenure(&self) -> Option<usize> {
         let mut tenures = 0..self.run.tenures.len();
         if self.faults.is_empty() {
             return tenures.next();
         }
+        if self.run.has_several_faults()
+            && let Some(lucky) =
+                tenures.clone().find(|&index| self.holder(index).survives_by_luck())
+        {
+            return Some(lucky);
+        }
+
         let mut threatened = tenures
             .clone()
             .filter_map(|index| Some((index, self.run.is_felt(self.holder(index).threat()?))));

@@ -148,6 +148,11 @@ fn near_miss(run: &Run, accepted: &AcceptedWrite) -> NearMissReason {
         activity.is_some_and(|own| matches!(own.activity, Activity::Waiting(_)))
     });
 
+    let stopped_reader = successors().find(|next| {
+        let has_read = next.read_at.is_some_and(|read| read < at);
+        has_read && next.write_sent_at.is_none() && at < next.hold_ended_at
+    });
+
     if repeats_own_update(run, accepted) {
         NearMissReason::SameUpdate
     } else if !run.is_recurring()
@@ -170,6 +175,10 @@ fn near_miss(run: &Run, accepted: &AcceptedWrite) -> NearMissReason {
         NearMissReason::NoContender
     } else if is_down {
         NearMissReason::ServerDown
+    } else if let Some(reader) = stopped_reader
+        && run.has_several_faults()
+    {
+        NearMissReason::ReaderStops(reader.id)
     } else if let Some(read) = next_reader {
         NearMissReason::BeforeRead(read.client)
     } else {
@@ -279,10 +288,17 @@ fn stop(run: &Run, attempt: &ClientAttempt) -> Option<(usize, WorkStopReason)> {
     } else {
         WorkStopReason::Timeout
     };
+    let is_resuming = resumption(run, attempt, at).is_some();
+    let is_session = matches!(setup.profile().protocol, Protocol::Sessions(_));
     let timeout = abandoned.map_or(silence, |reason| match reason {
+        AbandonReason::Deadline if is_resuming && run.has_several_faults() => {
+            WorkStopReason::ResumesPastDeadline
+        }
         AbandonReason::Deadline if outlasts_outage(run, attempt, at) => WorkStopReason::HungRenewal,
         AbandonReason::Deadline => WorkStopReason::RenewalDeadline,
         AbandonReason::Errors => WorkStopReason::Errors,
+        // A client that resumes would first try to renew its session, unless an error awaits it.
+        AbandonReason::Expiry if is_session && is_resuming => WorkStopReason::Errors,
         AbandonReason::Expiry => WorkStopReason::ExpiryAtRenewal,
     });
     let signal = run.trace.events[..index].iter().rev().filter(is_own).find_map(|event| {
@@ -340,18 +356,28 @@ fn withholds_stale_copy(run: &Run, attempt: &ClientAttempt) -> bool {
 /// Returns the step in which a holder stops for good after it has lost the lock.
 pub(super) fn late_exit(holder: &Holder) -> Option<Step> {
     let exit = holder.halting_fault().filter(|exit| holder.tenure.span.to < exit.span.from)?;
-    let drops_copy =
-        withholds_stale_copy(holder.run, holder.attempt) && exit.fault.kind != FaultKind::Hang;
-    let role = if drops_copy { Some(FaultRole::DropsStaleCopy) } else { None };
+    let attempt = holder.attempt;
+    let role = match exit.fault.kind {
+        FaultKind::Hang => None,
+        _ if withholds_stale_copy(holder.run, attempt) => Some(FaultRole::DropsStaleCopy),
+        _ if attempt.period.is_some() && attempt.write_sent_at.is_none() => {
+            Some(FaultRole::EndsJob)
+        }
+        _ => None,
+    };
     Some(Step { event: exit.event, kind: StepKind::Complication(*exit, role) })
+}
+
+/// Returns the index of the event in which the client of `attempt` resumes, if it does so `at` that time.
+fn resumption(run: &Run, attempt: &ClientAttempt, at: Time) -> Option<usize> {
+    run.next_event(0, |event| {
+        (event.at, event.client(), event.kind) == (at, Some(attempt.id), EventKind::Resumed)
+    })
 }
 
 /// Returns the step in which a former holder works beside the next one, from the time `from` on.
 pub(super) fn keeps_working(run: &Run, attempt: &ClientAttempt, from: Time) -> Option<Step> {
-    let resumes = |event: &Event| {
-        (event.at, event.client(), event.kind) == (from, Some(attempt.id), EventKind::Resumed)
-    };
-    let resumed = run.next_event(0, resumes);
+    let resumed = resumption(run, attempt, from);
     let stop = stop(run, attempt);
     // The step ends with whatever ends the client's work.
     let last_act = run.trace.events.iter().rposition(|event| {

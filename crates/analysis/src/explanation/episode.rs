@@ -64,12 +64,15 @@ impl Episodes {
             if worst.names(fault) {
                 continue;
             }
-            if builder.stalls_leader(fault) {
+            if builder.stalls_leader(fault) && !worst.steps.is_empty() {
                 worst.add_complication(fault, Some(FaultRole::StallsLeader));
                 continue;
             }
             // A note on the assumption states which servers a scenario hides.
-            if builder.is_needed(Cause::Fault(fault.fault), &worst) && !hides_server(&fault.fault) {
+            if builder.is_decisive(fault)
+                && builder.is_needed(Cause::Fault(fault.fault), &worst)
+                && !hides_server(&fault.fault)
+            {
                 worst.add_complication(fault, None);
             }
         }
@@ -85,7 +88,7 @@ impl Episodes {
         let run = builder.run;
         for index in 0..run.tenures.len() {
             if episodes.unclaimed_faults(run).any(|fault| is_near_tenure(run, fault, index))
-                && run.has_gone_wrong(index)
+                && (run.has_gone_wrong(index) || builder.holder(index).survives_by_luck())
             {
                 episodes.add(builder.brief_chain(index), builder);
             }
@@ -104,7 +107,8 @@ impl Episodes {
         episodes.others.compact_sort_by_key(Chain::first_event);
         episodes.return_borrowed_faults();
         episodes.end_at_handovers(run);
-        episodes.drop_late_handovers();
+        episodes.drop_late_handovers(run);
+        episodes.shorten_late_restart(run);
         episodes.add_remaining_faults(builder);
         episodes
     }
@@ -124,11 +128,17 @@ impl Episodes {
 
             // The records do not show every way in which a fault can matter, such as a counter of
             // tokens that a failover resets, or one clock jump that cancels another.
-            if let Influence::Direct(class) = builder.influence(fault, self) {
-                let is_worse = class.is_violation() && class < run.trace.outcome.class();
-                let role = if is_worse { Some(FaultRole::PreventsWorse) } else { None };
-                self.worst.add_complication(fault, role);
-            }
+            let role = match builder.influence(fault, self) {
+                Influence::None | Influence::Timing => continue,
+                Influence::Downtime => FaultRole::DelaysHandover,
+                Influence::Direct(class)
+                    if class.is_violation() && class < run.trace.outcome.class() =>
+                {
+                    FaultRole::PreventsWorse
+                }
+                Influence::Direct(_) => FaultRole::ChangesOutcome,
+            };
+            self.worst.add_complication(fault, Some(role));
         }
     }
 
@@ -159,10 +169,12 @@ impl Episodes {
             claimed.or_else(|| self.unexplained_faults(run).find(|fault| chain.names(fault)));
         let Some(start) = first.map(|fault| fault.event) else { return };
 
+        let end = chain.steps.last().map_or(start, |last| last.event.max(start));
         let is_told = |step: &Step| match step.kind {
-            // A later fault stays, or this step would rely on one that has not been introduced.
+            // A fault in between stays, or this step would rely on one that has not been introduced.
             StepKind::Complication(fault, _) => {
-                fault.event < start && self.iter().any(|other| other.names(&fault))
+                !(start..=end).contains(&fault.event)
+                    && self.iter().any(|other| other.names(&fault))
             }
             _ => self.iter().flat_map(Chain::parts).any(|other| other.is_about_same(step)),
         };
@@ -213,16 +225,39 @@ impl Episodes {
         }
     }
 
-    /// Keeps an episode within the worst one from running ahead to a handover after the lost write.
-    fn drop_late_handovers(&mut self) {
-        let is_loss =
-            |step: &&Step| matches!(step.kind, StepKind::Ending(_, Ending::Overwrite { .. }));
-        let Some(loss) = self.worst.steps.iter().find(is_loss) else { return };
-        for chain in self.others.iter_mut().filter(|chain| chain.first_event() < loss.event) {
+    /// Keeps an episode within the worst one from running ahead to a handover: one after the lost write,
+    /// or one to a client about which the worst episode has more to say first.
+    fn drop_late_handovers(&mut self, run: &Run) {
+        let events = &run.trace.events;
+        for chain in &mut self.others {
+            let first = chain.first_event();
+            let later = self.worst.steps.iter().filter(|step| first < step.event);
+            let acquisition = |step: &Step| match step.kind {
+                StepKind::Rival(rival, Rival::Takeover(_)) => {
+                    run.attempt_at(rival, events[step.event].at).tenure
+                }
+                _ => None,
+            };
+            let precedes = |own: &Step, step: &Step| match own.kind {
+                StepKind::Ending(_, Ending::Overwrite { .. }) => own.event <= step.event,
+                StepKind::Ending(client, _) => {
+                    own.event < step.event && events[step.event].client() == Some(client)
+                }
+                _ => acquisition(own) == acquisition(step),
+            };
             chain.steps.retain(|step| {
-                step.event < loss.event
-                    || !matches!(step.kind, StepKind::Rival(_, Rival::Takeover(_)))
+                acquisition(step).is_none() || !later.clone().any(|own| precedes(own, step))
             });
+        }
+    }
+
+    /// Tells the restart in the worst episode with its exit, if another episode begins between the two.
+    fn shorten_late_restart(&mut self, run: &Run) {
+        let is_restart = |step: &&Step| matches!(step.kind, StepKind::Restart(..));
+        let Some(restart) = self.worst.complications.iter().find(is_restart) else { return };
+        let span = self.worst.first_event()..restart.event;
+        if self.others.iter().any(|chain| span.contains(&chain.first_event())) {
+            restart::shorten(&mut self.worst, run);
         }
     }
 
@@ -250,7 +285,11 @@ impl Episodes {
 /// Returns up to [`Chain::MAX_STEPS`] steps for an episode. A complication for which there is no
 /// room joins the fault before it, or else the step after it.
 fn detailed_steps(chain: &Chain) -> Vec<NumberedStep<'_>> {
-    let mut groups: Vec<Vec<&Step>> = chain.parts().into_iter().map(|part| vec![part]).collect();
+    let parts = chain.parts();
+    let is_told_with_exit = |exit: &&Step, part: &&Step| {
+        exit.event == part.event && matches!(part.kind, StepKind::Restart(..))
+    };
+    let mut groups: Vec<Vec<&Step>> = parts.chunk_by(is_told_with_exit).map(Vec::from).collect();
     let is_complication =
         |part: &&Step| chain.complications.iter().any(|other| ptr::eq(other, *part));
     while groups.len() > Chain::MAX_STEPS
@@ -319,9 +358,18 @@ impl ChainBuilder<'_> {
             StepKind::Disruption(_, LockHazard::None(_))
             | StepKind::Rival(_, Rival::Skips { .. } | Rival::AwaitsRelease { .. })
             | StepKind::Ending(_, Ending::Completes(None)) => false,
+            // What the lock withstands is not what goes wrong.
+            StepKind::Disruption(_, LockHazard::Fault { fault, .. })
+                if fault.fault.kind.is_clock_change() =>
+            {
+                holder.tenure.ending_fault().is_some_and(|ending| ending.id() == fault.id)
+            }
+            StepKind::LockKept(..) => step.kind.is_luck(),
             // Beside a lost write, it does not matter that another late one does no damage.
             StepKind::Ending(_, Ending::HarmlessWrite(..)) => {
-                self.run.trace.outcome.lost_updates == 0 || !self.run.workload().is_leader()
+                let is_overwritten = self.run.overwritten_clients().contains(&holder.client);
+                self.run.trace.outcome.lost_updates == 0
+                    || !(self.run.workload().is_leader() || is_overwritten)
             }
             // The job is missed when its holder stops, whatever then becomes of the lock.
             StepKind::LockEnd(..) => missed.is_none() || has_ending,

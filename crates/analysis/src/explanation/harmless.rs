@@ -33,6 +33,8 @@ pub enum HarmlessReason {
     LeaseSuspended,
     /// The write of this holder still arrives under its lock.
     WriteInTime(ClientId),
+    /// It delays a write of this holder, which meanwhile renews its lease.
+    RenewsDuringDelay(ClientId),
     /// This holder has already written.
     AlreadyWritten(ClientId),
     /// No message is sent that it could block.
@@ -55,7 +57,7 @@ impl ChainBuilder<'_> {
     pub(super) fn harmless_custom_faults(&self, episodes: &Episodes) -> Vec<HarmlessFault> {
         let classify = |fault: &ObservedFault| match self.influence(fault, episodes) {
             Influence::None => HarmlessFault::Survived(*fault, self.reason(fault)),
-            Influence::Timing | Influence::Direct(_) => {
+            Influence::Timing | Influence::Downtime | Influence::Direct(_) => {
                 HarmlessFault::Shifts(*fault, self.reason(fault))
             }
         };
@@ -163,6 +165,11 @@ fn reason_for_holder(run: &Run, observed: &ObservedFault, holder: &Holder) -> Ha
     match write {
         Some(write) if write.event < observed.event => {
             return HarmlessReason::AlreadyWritten(client);
+        }
+        Some(write)
+            if write.has_lock && kind == FaultKind::Delay && run.renews_during(client, span) =>
+        {
+            return HarmlessReason::RenewsDuringDelay(client);
         }
         Some(write) if write.has_lock && ![FaultKind::Pause, FaultKind::Hang].contains(&kind) => {
             return HarmlessReason::WriteInTime(client);

@@ -28,9 +28,9 @@ use locksim_params::Scenario;
 pub use notes::{DowntimeNote, Note, RetryOutcome, StepdownEffect};
 pub use step::{
     Ending, ExpiryCause, ExpiryTimer, ExpiryTiming, FaultRole, Leeway, LockEnd, LockHazard, Missed,
-    NearMissReason, NewProcess, ProcessStart, Progress, Protection, ReleaseRetries, Rival,
-    RivalAction, SkipCause, Step, StepKind, Takeover, TakeoverDelay, TokenPair, WorkStopReason,
-    WriterState,
+    NearMissReason, NewProcess, NodeFailureTiming, ProcessStart, Progress, Protection,
+    ReleaseRetries, Rival, RivalAction, SkipCause, Step, StepKind, Takeover, TakeoverDelay,
+    TokenPair, WorkStopReason, WriterState,
 };
 pub use tone::Tone;
 

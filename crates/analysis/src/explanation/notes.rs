@@ -4,7 +4,7 @@ mod collect;
 
 pub(super) use collect::collect;
 use locksim_model::event::Period;
-use locksim_model::{ClientId, Duration, Property};
+use locksim_model::{ClientId, Duration, Fault, Property};
 use locksim_params::Key;
 
 use super::downtime::DowntimeCause;
@@ -37,6 +37,8 @@ pub enum Note {
         property: Property,
         /// What happens.
         headline: Headline,
+        /// The faults of a built-in scenario that cause it, and are not stated yet.
+        faults: Vec<Fault>,
         /// The settings that cause it, and are not stated yet.
         settings: Vec<&'static Key>,
         /// For an overlap, the client that ends it by stopping, and what stops that client.
@@ -138,6 +140,8 @@ pub struct DowntimeNote {
     pub late_candidate: Option<ClientId>,
     /// Its duration, or `None` if that is already stated.
     pub duration: Option<Duration>,
+    /// The faults of a built-in scenario that take much of it, and are not stated yet.
+    pub faults: Vec<Fault>,
     /// The mechanisms that prolong it.
     pub causes: Vec<DowntimeCause>,
     /// Whether there are further reasons, which are already stated.

@@ -74,6 +74,15 @@ pub enum ProcessStart {
     Idles,
 }
 
+/// When the service acts on a node that has failed its health check.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum NodeFailureTiming {
+    /// As soon as the check times out.
+    AtTimeout,
+    /// Later, because the service is unavailable until then.
+    AfterOutage,
+}
+
 /// What a further fault does to an episode.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum FaultRole {
@@ -81,6 +90,8 @@ pub enum FaultRole {
     BlocksRenewal(ClientId),
     /// It keeps the release of this holder from the service.
     BlocksRelease(ClientId),
+    /// It keeps the service from noticing that the connection of this holder closes.
+    HidesCrash(ClientId),
     /// It ends a process that is still trying to release its lock.
     EndsRelease,
     /// It ends a process for good that was shutting down in order to restart.
@@ -93,6 +104,10 @@ pub enum FaultRole {
     CostsServer(ClientId),
     /// The lease of a lock that nobody renews is timed anew after it.
     ProlongsLock,
+    /// It ends the lock of this holder.
+    EndsLock(ClientId),
+    /// It ends a process that has lost the lock, before that has finished its job.
+    EndsJob,
     /// It keeps the next holder waiting.
     DelaysHandover,
     /// It keeps this waiter from the lock.
@@ -101,6 +116,8 @@ pub enum FaultRole {
     MissesJob(Period),
     /// The run has a more severe outcome without it.
     PreventsWorse,
+    /// The run has another outcome without it, although no record shows why.
+    ChangesOutcome,
     /// It stops a holder before its lock ends.
     StallsHolder,
     /// It stops a leader that keeps its lock.
@@ -194,7 +211,7 @@ pub enum LockEnd {
     /// TCP keepalive timed out on the connection that held the lock.
     KeepaliveTimeout,
     /// The holder's host failed the health check on which its session depends.
-    NodeFailed,
+    NodeFailed(NodeFailureTiming),
     /// A pool handed the connection that held the lock to another client.
     ConnectionReused,
     /// This client released the lock without checking its owner.
@@ -620,6 +637,8 @@ pub enum NearMissReason {
     ReplacesRepeat,
     /// No other client happens to write in between, or to send the same email.
     NoConflict,
+    /// This client has read the file without the write, but stops before it writes its stale copy.
+    ReaderStops(ClientId),
 }
 
 /// The way in which a holder comes to stop its work.
@@ -633,6 +652,8 @@ pub enum WorkStopReason {
     RenewalDeadline,
     /// Its renewal deadline passes while a request still hangs, although the outage is over.
     HungRenewal,
+    /// It resumes when its renewal deadline has already passed.
+    ResumesPastDeadline,
     /// Its time is up while it still has no working connection, although the outage is over.
     StillDisconnected(DisconnectionCause),
     /// Its library has not heard from the service, and assumes that the lock is lost.
@@ -660,6 +681,7 @@ impl NearMissReason {
             | NearMissReason::AlreadySkipped(_)
             | NearMissReason::BeforeRead(_)
             | NearMissReason::ReplacesRepeat
+            | NearMissReason::ReaderStops(_)
             | NearMissReason::NoConflict => true,
         }
     }
@@ -707,6 +729,8 @@ impl Step {
 
     /// Returns whether both steps answer the same question about the same event.
     pub(super) fn is_about_same(&self, other: &Step) -> bool {
-        self.event == other.event && discriminant(&self.kind) == discriminant(&other.kind)
+        let is_plain_fault = matches!(self.kind, StepKind::Fault(_)) && other.fault().is_some();
+        self.event == other.event
+            && (is_plain_fault || discriminant(&self.kind) == discriminant(&other.kind))
     }
 }

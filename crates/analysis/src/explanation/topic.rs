@@ -1,6 +1,7 @@
 //! What the headline, each step and each note talk about, and the one rule against repeats.
 
 use locksim_model::activity::Blocker;
+use locksim_model::event::Period;
 use locksim_model::{ClientId, Property};
 use locksim_params::schema::{self, Key};
 
@@ -23,6 +24,8 @@ pub(super) enum Topic {
     Setting(&'static Key),
     /// The mechanism by which a lease expires.
     Expiry(ExpiryCause),
+    /// That this job is missed.
+    MissedJob(Period),
     /// An assumption.
     Assumption(Assumption),
     /// That a property is violated.
@@ -54,6 +57,12 @@ pub(super) fn remove_repeats(
     let steps_down = |kind: &StepKind| matches!(kind, StepKind::Ending(_, Ending::Abort { .. }));
     if episodes.others.iter().any(|chain| chain.has(steps_down)) {
         stated.push(Topic::Violation(Property::Stepdown));
+    }
+
+    let writes_late =
+        |kind: &StepKind| matches!(kind, StepKind::Ending(_, Ending::HarmlessWrite(..)));
+    if episodes.others.iter().any(|chain| chain.has(writes_late)) {
+        stated.push(Topic::Violation(Property::LateWrite));
     }
 
     let mut chains: Vec<&mut Chain> = episodes.others.iter_mut().collect();
@@ -89,9 +98,9 @@ impl Note {
                 keys.retain(|key| !stated.contains(&Topic::Setting(key)));
                 !keys.is_empty()
             }
-            Note::Violation { settings: keys, .. } => {
+            Note::Violation { faults, settings: keys, .. } => {
                 keys.retain(|key| !stated.contains(&Topic::Setting(key)));
-                !is_repeat || !keys.is_empty()
+                !is_repeat || !faults.is_empty() || !keys.is_empty()
             }
             Note::Downtime(downtime) => {
                 let count = downtime.causes.len();
@@ -112,6 +121,7 @@ impl Note {
     /// Returns the topic that makes the note unnecessary if it is already stated.
     fn subject(&self) -> Option<Topic> {
         Some(match self {
+            Note::Violation { headline: Headline::JobMissed(job), .. } => Topic::MissedJob(*job),
             Note::Violation { property, .. } => Topic::Violation(*property),
 
             Note::Overwrite { victim, .. } => Topic::LostWrite(*victim),
@@ -208,8 +218,8 @@ impl Step {
     fn topics(&self, tenure: Option<usize>) -> Vec<Topic> {
         let delay = |cause| Topic::Delay(tenure, cause);
         let mut topics = match &self.kind {
-            StepKind::Fault(_) | StepKind::Complication(..) | StepKind::JobMissed(_) => Vec::new(),
-            StepKind::Restart(..) => Vec::new(),
+            StepKind::Fault(_) | StepKind::Complication(..) | StepKind::Restart(..) => Vec::new(),
+            StepKind::JobMissed(job) => vec![Topic::MissedJob(*job)],
             StepKind::Disruption(_, disruption) => disruption.topics(),
             StepKind::LockEnd(_, end) => end.topics(&delay),
             StepKind::LockKept(_, Protection::MinimumHold) => {
@@ -303,9 +313,11 @@ impl LockEnd {
                 topics.extend(self.expiry_topic());
                 topics
             }
-            LockEnd::CopyExpired => vec![delay(DowntimeCause::Expiry)],
+            LockEnd::CopyExpired | LockEnd::RivalClock(_) | LockEnd::ServerClock => {
+                vec![delay(DowntimeCause::Expiry)]
+            }
             LockEnd::KeepaliveTimeout => vec![delay(DowntimeCause::Keepalive)],
-            LockEnd::NodeFailed => settings(&[&schema::NODE_CHECK]),
+            LockEnd::NodeFailed(_) => settings(&[&schema::NODE_CHECK]),
             LockEnd::NotReplicated => vec![Topic::Assumption(Assumption::LaggingReplica)],
             LockEnd::ConnectionReused => settings(&[&POOL]),
             LockEnd::DeletedBy(_) => settings(&[&RELEASE]),

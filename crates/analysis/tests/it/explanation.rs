@@ -152,7 +152,7 @@ fn ends_by(end: LockEnd, reason: LockEndReason) -> bool {
         KeyLost(_) | NotReplicated | NotPersisted | ConnectionReset => reason == R::StateLost,
         Revoked(_) => reason == R::Revoked,
         ConnectionClosed | KeepaliveTimeout => reason == R::Disconnected,
-        NodeFailed => reason == R::NodeFailed,
+        NodeFailed(_) => reason == R::NodeFailed,
         ConnectionReused => reason == R::ConnectionReused,
         DeletedBy(by) => reason == R::Deleted { by },
         Released(_) | ReleasedLate(_) | ReleasedEarly | ReleasedAtShutdown | HoldOverByClock(_) => {

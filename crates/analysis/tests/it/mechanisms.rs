@@ -537,7 +537,7 @@ claims! {
         ),
     ],
     S::Rival(_, Rival::UnusedGrant { .. }) => [with(no_faults, shortens_wait)],
-    S::LockEnd(_, NodeFailed) => [with(|params| params.node_check = false, keeps_lock_longer)],
+    S::LockEnd(_, NodeFailed(_)) => [with(|params| params.node_check = false, keeps_lock_longer)],
     S::Rival(_, Rival::StopsAtError) => [with(no_faults, shortens_wait)],
     S::Rival(_, Rival::WaitsForever) => [
         with(no_faults, shortens_wait)
@@ -585,6 +585,7 @@ claims! {
         | NearMissReason::AlreadySkipped(_)
         | NearMissReason::BeforeRead(_)
         | NearMissReason::ReplacesRepeat
+        | NearMissReason::ReaderStops(_)
         | NearMissReason::NoConflict
     )) => [
         inherent("it is luck, and no mechanism"),

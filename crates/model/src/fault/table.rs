@@ -350,7 +350,7 @@ impl TargetKind {
     /// server, connections and routes refer to the whole service.
     pub fn targets(self, clients: u8, servers: u8) -> Vec<Target> {
         let clients = ClientId::first(clients.into());
-        let several = || ServerId::first(servers).filter(move |_| servers > 1);
+        let several = || ServerId::separate(servers);
         let ends = || std::iter::once(None).chain(several().map(Some));
         let routes = || {
             let service = ends().flat_map(|end| [Route::ToService(end), Route::FromService(end)]);

@@ -47,9 +47,8 @@ fn format_rounded(duration: Duration, step_millis: u64) -> String {
     if !duration.is_zero() && duration.as_millis() < step_millis / 2 {
         return format!("{}\u{a0}ms", duration.as_millis().max(1));
     }
-    let round = |finite: Duration| {
-        Duration::from_millis((finite.as_millis() + step_millis / 2) / step_millis * step_millis)
-    };
+    let step = Duration::from_millis(step_millis);
+    let round = |finite: Duration| step * finite.div_round(step);
     nowrap_duration(&format_exact(duration.finite().map_or(duration, round)))
 }
 

@@ -151,9 +151,12 @@ impl ChainBuilder<'_> {
     /// Builds the chain for a client that never gets the lock, although no holder is to blame.
     pub(super) fn waiter(&self, failure: Step, aftermath: Option<Step>) -> Option<Chain> {
         let waiter = self.run.trace.events[failure.event].client()?;
+        let restarted_at = self.run.attempt_of(failure.event).restarted_at;
         let matters = |observed: &&ObservedFault| {
+            // What has ended with an earlier process belongs to another episode.
             self.causes.contains(&Cause::Fault(observed.fault))
                 && affects(observed, waiter, self.run)
+                && restarted_at < Some(observed.span.to)
         };
         let room = Chain::MAX_STEPS - 1 - usize::from(aftermath.is_some());
         let faults = self.faults.iter().filter(matters).take(room).map(fault_step);

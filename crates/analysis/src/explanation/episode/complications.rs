@@ -11,8 +11,10 @@ use crate::assumption::hides_server;
 use crate::explanation::chain::{Chain, ChainBuilder};
 use crate::explanation::ending;
 use crate::explanation::holder::Holder;
-use crate::explanation::step::{Ending, ExpiryCause, FaultRole, LockEnd, Rival, StepKind};
-use crate::run::{NEVER, Run};
+use crate::explanation::step::{
+    Ending, ExpiryCause, FaultRole, LockEnd, NodeFailureTiming, Rival, SkipCause, StepKind,
+};
+use crate::run::{AcceptedWrite, NEVER, Run};
 
 /// The faults of an episode, each with its role unless that is obvious.
 struct EpisodeFaults<'a> {
@@ -105,7 +107,15 @@ impl EpisodeFaults<'_> {
         if let Some(since) = since {
             add_streaks(MessageTopic::Renewal, since, FaultRole::BlocksRenewal(client));
         }
-        add_streaks(MessageTopic::Release, tenure.span.from, FaultRole::BlocksRelease(client));
+        // What stands for the release of a crashed client is the end of its connection.
+        let role = if attempt.crashed_at.is_some() && attempt.released_at.is_none() {
+            FaultRole::HidesCrash(client)
+        } else {
+            FaultRole::BlocksRelease(client)
+        };
+        add_streaks(MessageTopic::Release, tenure.span.from, role);
+        self.add_release_pauses(holder);
+        self.add_lease_restarts(holder);
 
         for exit in causes.effects().filter(|observed| observed.fault.kind.ends_process()) {
             self.add_exit(holder, exit);
@@ -126,7 +136,39 @@ impl EpisodeFaults<'_> {
                 });
                 self.list.extend(restarts.map(|fault| (fault.id, Some(FaultRole::ProlongsLock))));
             }
-            self.list.extend(end.fault.map(|fault| (fault.id(), None)));
+            self.list
+                .extend(end.fault.map(|fault| (fault.id(), Some(FaultRole::EndsLock(client)))));
+        }
+    }
+
+    /// Adds the pauses that keep the holder from retrying its release once that could get through.
+    fn add_release_pauses(&mut self, holder: &Holder) {
+        let Holder { client, tenure, .. } = *holder;
+        let Some(obstacle) = holder.obstacle(MessageTopic::Release, tenure.span.from) else {
+            return;
+        };
+        for [before, own] in self.run.trace.causes.activities[client.index()].array_windows() {
+            if (before.activity, own.activity) == (Activity::Releasing, Activity::Paused)
+                && obstacle.span.to < own.span.to
+                && tenure.span.contains(own.span.from)
+            {
+                self.list.extend(own.fault.map(|id| (id, Some(FaultRole::BlocksRelease(client)))));
+            }
+        }
+    }
+
+    /// Adds the faults after which the service restarts a lease that would have expired.
+    fn add_lease_restarts(&mut self, holder: &Holder) {
+        let Holder { client, attempt, .. } = *holder;
+        let period = attempt.lease_expired_at.and_then(|expiry| {
+            let leases = self.run.trace.causes.leases.iter();
+            leases.rev().find(|period| period.lease.client == client && period.lease.from < expiry)
+        });
+        if let Some(LeasePeriod { restarted_by: Some(fault), lease, .. }) = period
+            && attempt.started_at <= lease.from
+            && !holder.tenure.end.is_some_and(|end| end.period.as_ref() == period)
+        {
+            self.list.push((*fault, Some(FaultRole::ProlongsLock)));
         }
     }
 
@@ -145,8 +187,16 @@ impl EpisodeFaults<'_> {
             return;
         }
 
-        let last_activity =
-            run.trace.causes.activity_before(client, event.at).map(|last| last.activity);
+        let causes = &run.trace.causes;
+        let last_activity = match causes.activity_before(client, event.at) {
+            Some(pause)
+                if pause.activity == Activity::Paused && attempt.hold_ended_at < event.at =>
+            {
+                causes.activity_before(client, pause.span.from)
+            }
+            last => last,
+        };
+        let last_activity = last_activity.map(|last| last.activity);
         let is_lost = tenure.end_reason.is_some_and(|reason| reason != LockEndReason::Released);
         let role = match last_activity {
             _ if event.generation < attempt.generation => Some(FaultRole::HandsLockOn),
@@ -226,7 +276,9 @@ impl EpisodeFaults<'_> {
         for write in holder.sent_writes() {
             // A shutdown waits for the write.
             let deadline = lost_at.min(attempt.shut_down_at.unwrap_or(NEVER));
-            let is_in_time = write.arrival.is_some_and(|at| run.trace.events[at].at < deadline);
+            let is_overdue = |late: &AcceptedWrite| late.sent == *write && !late.has_lease;
+            let is_in_time = write.arrival.is_some_and(|at| run.trace.events[at].at < deadline)
+                && !run.accepted_writes.iter().any(is_overdue);
             if !is_in_time {
                 self.list.extend(write.fault.or(write.blocked_by).map(|id| (id, None)));
             }
@@ -250,6 +302,21 @@ impl EpisodeFaults<'_> {
                     .trace
                     .causes
                     .activities_in(client, Interval { from: from.min(ended_at), to });
+                let is_released =
+                    |index: usize| run.tenures[index].end_reason == Some(LockEndReason::Released);
+                let lock_delay = match tenure {
+                    Some(index) if !is_released(index) => run.setup().profile().lock_delay(),
+                    Some(_) | None => Duration::ZERO,
+                };
+                // A fault that ends within a lock-delay or an outage keeps nobody waiting.
+                let is_masked = |id: FaultId| {
+                    let own = run.trace.causes[id].span;
+                    let mut outages = run.trace.causes.effects().filter(|other| other.is_outage());
+                    (ended_at..ended_at + lock_delay).contains(&own.to)
+                        || outages
+                            .any(|outage| outage.span.from < own.from && own.to < outage.span.to)
+                };
+                let waits = waits.filter(|activity| !activity.fault.is_some_and(is_masked));
                 self.list.extend(waits.filter_map(|activity| {
                     // A client that is paused outside a wait has not asked for the lock yet.
                     let is_waiting = activity.activity != Activity::Paused;
@@ -264,6 +331,15 @@ impl EpisodeFaults<'_> {
                 let outage = tenure.and_then(|index| run.tenures[index].end?.outage);
                 self.list.extend(outage.map(|id| (id, None)));
             }
+            StepKind::LockEnd(_, LockEnd::NodeFailed(NodeFailureTiming::AfterOutage)) => {
+                let outages = run.trace.causes.effects().filter(|fault| fault.span.to == ended_at);
+                self.list.extend(outages.map(|outage| (outage.id, None)));
+            }
+            // A client that is stopped would have been denied too.
+            StepKind::Rival(
+                _,
+                Rival::Skips { blocker: Some(SkipCause::Denied(Blocker::LockDelay)), .. },
+            ) => {}
             StepKind::Rival(_, Rival::Skips { period, .. }) | StepKind::JobMissed(period) => {
                 let job = run.jobs.iter().find(|job| job.period == period && job.is_missed);
                 if let Some(job) = job

@@ -6,6 +6,7 @@ use locksim_model::{FaultKind, Outcome, OutcomeClass, Property};
 use super::Episodes;
 use crate::diagnosis::{Cause, is_violated, rerun_without, shifts_faults};
 use crate::explanation::chain::{Chain, ChainBuilder};
+use crate::explanation::downtime::{Downtime, MIN_REPORTED_DELAY, ends_with_election};
 
 /// What a rerun shows about a fault that no record ties to an episode.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -14,6 +15,8 @@ pub(in crate::explanation) enum Influence {
     None,
     /// The run ends differently without it, but only because it shifts other events in time.
     Timing,
+    /// The run ends in the same way without it, but its candidate takes over much sooner.
+    Downtime,
     /// The other faults hit the same holders without it, and the run then has this class.
     Direct(OutcomeClass),
 }
@@ -34,10 +37,16 @@ impl ChainBuilder<'_> {
         let is_same = |property: &Property| {
             is_violated(*property, &without) == is_violated(*property, &run.trace.outcome)
         };
-        if without.class() == OutcomeClass::Incomplete || Property::ALL.iter().all(is_same) {
+        if without.class() == OutcomeClass::Incomplete {
             return Influence::None;
         }
         let others: Vec<ObservedFault> = episodes.iter().flat_map(Chain::faults).collect();
+        if Property::ALL.iter().all(is_same) {
+            let delays_leader = self.prolongs_downtime(fault, &without)
+                && !shifts_faults(run, &causes, &others, self.budget);
+            return if delays_leader { Influence::Downtime } else { Influence::None };
+        }
+
         // A pause that is over before anything goes wrong leaves nothing behind but a delay.
         let is_early_pause = fault.fault.kind == FaultKind::Pause
             && !others.is_empty()
@@ -47,5 +56,20 @@ impl ChainBuilder<'_> {
         } else {
             Influence::Direct(without.class())
         }
+    }
+
+    /// Returns whether `fault` hits a candidate during the longest time without a leader, which is much
+    /// shorter in the run `without` it. Removing any fault can change a waiter's backoff a little.
+    fn prolongs_downtime(&self, fault: &ObservedFault, without: &Outcome) -> bool {
+        let client = fault.fault.target.client();
+        self.downtime.is_some_and(|Downtime { span, .. }| {
+            let saved = span.duration().saturating_sub(without.downtime);
+            self.run.workload().is_leader()
+                && ends_with_election(self.run, *span)
+                && client.is_some_and(|client| !self.run.holds_lock(client, fault.span.from))
+                && fault.overlaps(span.from, span.to)
+                && saved >= MIN_REPORTED_DELAY
+                && saved * 4 > span.duration()
+        })
     }
 }

@@ -11,7 +11,7 @@ use super::{Fate, Holder};
 use crate::diagnosis::Cause;
 use crate::explanation::downtime::is_significant;
 use crate::explanation::step::{
-    ExpiryCause, ExpiryTimer, ExpiryTiming, LockEnd, LockHazard, Step, StepKind,
+    ExpiryCause, ExpiryTimer, ExpiryTiming, LockEnd, LockHazard, NodeFailureTiming, Step, StepKind,
 };
 
 /// The least time by which a service must be late to notice an expiry for a step to say so.
@@ -50,7 +50,9 @@ impl Holder<'_> {
             }
             (_, Some(EndingFault::OutdatedReplica(id))) => by(id, LockEnd::CopyExpired),
             (_, Some(EndingFault::Keepalive(id))) => by(id, LockEnd::KeepaliveTimeout),
-            (_, Some(EndingFault::NodeCheck(id))) => by(id, LockEnd::NodeFailed),
+            (_, Some(EndingFault::NodeCheck(id))) => {
+                by(id, LockEnd::NodeFailed(self.node_failure_timing(self.fault(id))))
+            }
             (LockEndReason::Expired, _) => self.expiry(end, end.period?),
             (LockEndReason::StateLost, Some(EndingFault::Removal(id))) => {
                 match self.fault(id).fault.kind {
@@ -78,6 +80,15 @@ impl Holder<'_> {
             (LockEndReason::ConnectionReused, _) => self.ended(stall(), LockEnd::ConnectionReused),
             (LockEndReason::Deleted { by }, _) => self.ended(stall(), LockEnd::DeletedBy(by)),
         })
+    }
+
+    fn node_failure_timing(&self, partition: &ObservedFault) -> NodeFailureTiming {
+        let timeout = self.run.setup().profile().node_timeout().unwrap_or_default();
+        if self.tenure.span.to > partition.span.from + timeout {
+            NodeFailureTiming::AfterOutage
+        } else {
+            NodeFailureTiming::AtTimeout
+        }
     }
 
     fn unusual_release(&self) -> Option<Fate> {

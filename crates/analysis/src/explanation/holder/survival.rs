@@ -16,6 +16,13 @@ impl Holder<'_> {
         self.survival_of(self.survived_fault())
     }
 
+    /// Returns whether the lease expires, and the holder keeps its lock only because of the timing.
+    pub fn survives_by_luck(&self) -> bool {
+        self.attempt.lease_expired_at.is_some()
+            && !self.run.is_safe_at_any_timing()
+            && self.fate().lock.is_some_and(|lock| lock.kind.is_luck())
+    }
+
     /// Explains why the lock survives `fault`.
     pub fn survival_of(&self, fault: Option<&ObservedFault>) -> Fate {
         let run = self.run;

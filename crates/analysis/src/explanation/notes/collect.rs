@@ -6,17 +6,17 @@ use locksim_model::engine::{StepBudget, World};
 use locksim_model::event::{AbortReason, LockEndReason, Period};
 use locksim_model::protocol::{Protocol, RenewMode};
 use locksim_model::{
-    ClientId, Duration, EventKind, Extent, Fault, FaultKind, Outcome, OutcomeClass, Property,
-    RunEndReason, StorageCheckKind,
+    ClientId, Duration, EventKind, Extent, Fault, FaultKind, Interval, Outcome, OutcomeClass,
+    Property, RunEndReason, StorageCheckKind, Trace,
 };
 use locksim_params::library::LibraryId;
-use locksim_params::{Key, RenewalChoice, Resolved, schema};
+use locksim_params::{Key, RenewalChoice, Resolved, Scenario, schema};
 
 use super::{DowntimeNote, Note, RetryOutcome, StepdownEffect};
-use crate::assumption::Assumption;
+use crate::assumption::{Assumption, hides_server};
 use crate::diagnosis::{Cause, DiagnosedViolation, is_violated, rerun_without};
 use crate::explanation::chain::ChainBuilder;
-use crate::explanation::downtime::is_significant;
+use crate::explanation::downtime::{MIN_REPORTED_DELAY, ends_with_election, is_significant};
 use crate::explanation::ending::{unguarded_write, unread_writes};
 use crate::explanation::episode::Episodes;
 use crate::explanation::harmless::HarmlessFault;
@@ -242,7 +242,9 @@ impl Notes<'_> {
             *late_writer = None;
         }
         let settings = self.needed_settings(&violation.causes);
-        self.list.push(Note::Violation { property, headline, settings, until });
+        let faults =
+            self.untold_faults(|fault| violation.causes.contains(&Cause::Fault(fault.fault)));
+        self.list.push(Note::Violation { property, headline, faults, settings, until });
 
         if property == Property::LateWrite {
             self.list.extend(spared_waiter(run, self.builder.budget));
@@ -250,6 +252,22 @@ impl Notes<'_> {
         if [Property::Stuck, Property::MissedJob].contains(&property) {
             self.list.extend(self.deadlock());
         }
+    }
+
+    /// Returns the faults of a built-in scenario that satisfy `matters`, and that no step or note names.
+    /// Each fault of a custom run is in an episode, or else harmless.
+    fn untold_faults(&self, matters: impl Fn(&ObservedFault) -> bool) -> Vec<Fault> {
+        if self.run.params().scenario == Scenario::Custom {
+            return Vec::new();
+        }
+        let is_noted = |fault: &Fault| {
+            let names = |note: &Note| matches!(note, Note::Violation { faults, .. } if faults.contains(fault));
+            hides_server(fault) || self.list.iter().any(names)
+        };
+        let untold = self.builder.faults.iter().filter(|fault| {
+            matters(fault) && !self.episodes.worst.names(fault) && !is_noted(&fault.fault)
+        });
+        untold.map(|observed| observed.fault).collect()
     }
 
     /// Returns the former holder that ends the longest overlap by stopping, and what stops it.
@@ -382,7 +400,14 @@ impl Notes<'_> {
             .episodes
             .iter()
             .any(|chain| chain.tenure == downtime.last_tenure && chain.faults().next().is_some());
-        if !is_told && !self.run.workload().is_leader() && self.run.has_several_faults() {
+        // A leader that only stalls is still the leader.
+        let is_relevant = if self.run.workload().is_leader() {
+            ends_with_election(self.run, downtime.span)
+                && downtime.span.duration() >= MIN_REPORTED_DELAY
+        } else {
+            is_told
+        };
+        if !is_relevant && self.run.has_several_faults() {
             return;
         }
 
@@ -392,6 +417,15 @@ impl Notes<'_> {
             let mut own = activities.filter(|activity| activity.fault == Some(fault.id));
             own.any(|activity| activity.span.duration() > downtime.span.duration() / 4)
         };
+        let is_scripted = !downtime.causes.is_empty() && self.is_caused_by_scenario(downtime.span);
+        let is_responsible = |fault: &ObservedFault| is_scripted || takes_much(*fault);
+        let faults = self.untold_faults(is_responsible);
+        let is_partial = if is_scripted {
+            self.builder.faults.len() > faults.len()
+        } else {
+            self.episodes.worst.faults().any(takes_much)
+        };
+
         // Beside a violation of safety, it does not matter what makes a failover slow.
         let is_unsafe = self.run.trace.outcome.is_unsafe();
         self.list.push(Note::Downtime(DowntimeNote {
@@ -399,9 +433,23 @@ impl Notes<'_> {
             is_without_leader: self.run.workload().is_leader(),
             late_candidate: downtime.late_candidate,
             duration: Some(downtime.span.duration()),
+            faults,
             causes: if is_unsafe { Vec::new() } else { downtime.causes.clone() },
-            is_partial: self.episodes.worst.faults().any(takes_much),
+            is_partial,
         }));
+    }
+
+    /// Returns whether the run is a built-in scenario, without whose faults `downtime` would not begin.
+    fn is_caused_by_scenario(&self, downtime: Interval) -> bool {
+        let run = self.run;
+        if run.params().scenario == Scenario::Custom || self.builder.faults.is_empty() {
+            return false;
+        }
+        let faults = Vec::from_iter(run.setup().faults.iter().copied().map(Cause::Fault));
+        let setup = rerun_without(&run.resolved, &run.trace, &faults);
+        let rerun = Run::from_trace(&run.resolved, Trace::with_budget(&setup, self.builder.budget));
+        let onset = downtime.from + downtime.duration().min(MIN_REPORTED_DELAY);
+        rerun.idle_intervals.iter().all(|idle| idle.to <= downtime.from || onset <= idle.from)
     }
 }
 

@@ -2,7 +2,7 @@
 //! episodes that have no step of their own, and harmless faults.
 
 use locksim_analysis::explanation::{
-    FaultRole, HarmlessFault, HarmlessReason, NewProcess, ProcessStart,
+    Chain, FaultRole, HarmlessFault, HarmlessReason, NewProcess, ProcessStart,
 };
 use locksim_model::causes::ObservedFault;
 use locksim_model::{
@@ -11,42 +11,60 @@ use locksim_model::{
 };
 
 use super::{VerdictWriter, sentence};
-use crate::text::faults::{fault_noun, route_name, start_clause};
+use crate::text::faults::{fault_noun, route_name};
+use crate::text::names::format_instant;
 use crate::text::phrases::{format_duration, join_clauses, spell_number};
 
 impl VerdictWriter<'_> {
     /// Says that a further fault occurs, and what it does to its episode.
     pub(super) fn complication(&self, fault: &ObservedFault, role: Option<FaultRole>) -> String {
-        let mut earlier = self.run.trace.causes.effects().filter(|other| other.event < fault.event);
-        let is_repeat = earlier.any(|other| other.fault.has_same_kind_and_target(&fault.fault));
-        let holds_up = |holder, request| match fault.fault.target {
+        let mut told = self.episodes.iter().flat_map(Chain::faults);
+        let is_repeat = told.any(|other| {
+            other.event < fault.event && other.fault.has_same_kind_and_target(&fault.fault)
+        });
+        let own = |holder, request| match fault.fault.target {
             Target::Client(client) | Target::Connection(client, _) if client == holder => {
-                format!(", which holds up its {request}")
+                format!("its {request}")
             }
-            _ => format!(", which holds up {holder}’s {request}"),
+            _ => format!("{holder}’s {request}"),
         };
         let effect = match role {
             None => String::new(),
-            Some(FaultRole::BlocksRenewal(holder)) if self.setup.profile().has_lease() => {
-                holds_up(holder, "renewal")
+            Some(FaultRole::BlocksRenewal(holder)) => {
+                let has_lease = self.setup.profile().has_lease();
+                let request = if has_lease { "renewal" } else { "check of the lock" };
+                format!(", which holds up {}", own(holder, request))
             }
-            Some(FaultRole::BlocksRenewal(holder)) => holds_up(holder, "check of the lock"),
-            Some(FaultRole::BlocksRelease(holder)) => holds_up(holder, "release"),
+            // What leads to the release may not have been told yet.
+            Some(FaultRole::BlocksRelease(holder)) => {
+                format!(", which will hold up {}", own(holder, "release"))
+            }
+            Some(FaultRole::HidesCrash(holder)) => {
+                format!(", which will hide that {} closes", own(holder, "connection"))
+            }
             Some(FaultRole::EndsRelease) => ", so it stops trying to release the lock".into(),
             Some(FaultRole::CancelsRestart) => " during its shutdown, so it never restarts".into(),
             Some(FaultRole::HandsLockOn) => ". Its new process inherits the lock".into(),
             Some(FaultRole::PreventsWorse) => ", without which the run would end worse".into(),
+            Some(FaultRole::ChangesOutcome) => {
+                ", without which the run would end differently".into()
+            }
             Some(FaultRole::ResetsTimer) => ", so it has to time the whole lease anew".into(),
             Some(FaultRole::CostsServer(holder)) => {
                 format!(", which costs {holder} one server of its majority")
             }
             Some(FaultRole::ProlongsLock) => ", which postpones the expiry of the lease".into(),
+            Some(FaultRole::EndsLock(holder)) => format!(", which ends {}", own(holder, "lock")),
+            Some(FaultRole::EndsJob) => ", so it never sends its email".into(),
             Some(FaultRole::DelaysHandover) => ", which delays the handover of the lock".into(),
+            Some(FaultRole::BlocksWaiter(waiter)) if self.run.workload().is_scheduled() => {
+                format!(", just when {waiter} asks for the lock")
+            }
             Some(FaultRole::BlocksWaiter(waiter)) => format!(", while {waiter} waits for the lock"),
             Some(FaultRole::MissesJob(job)) => format!(", so it cannot start job {job} in time"),
             Some(FaultRole::StallsHolder) if is_repeat => String::new(),
             Some(FaultRole::StallsHolder) => " while it holds the lock".into(),
-            Some(FaultRole::StallsLeader) => ", which also stops the work".into(),
+            Some(FaultRole::StallsLeader) => ", which holds up the work".into(),
             Some(FaultRole::DropsStaleCopy) => ", so it never writes its stale copy".into(),
             Some(FaultRole::EndsWait) => " before it has acquired the lock".into(),
         };
@@ -75,13 +93,14 @@ impl VerdictWriter<'_> {
                 );
             }
             (ProcessStart::WaitsForOldLock, _) if process.is_brief => {
-                return format!("{restarts}, and waits for its own old lock");
+                let subject = if process.kills_writer { ". The new process" } else { ", and" };
+                return format!("{restarts}{subject} waits for its own old lock");
             }
             _ if process.is_brief && process.kills_writer => return restarts,
             (ProcessStart::RequestsLock, WorkloadKind::Update) if process.is_brief => {
-                return format!("it restarts {downtime} later, and starts its update again");
+                return format!("it will restart {downtime} later, and start its update again");
             }
-            _ if process.is_brief => return format!("{client} restarts {downtime} later"),
+            _ if process.is_brief => return format!("it will restart {downtime} later"),
             (_, WorkloadKind::Cron) => "does not resume the job",
             (ProcessStart::Idles, _) => "has nothing left to do",
             (_, WorkloadKind::Update) => "has no copy of the file, so it starts the update again",
@@ -179,7 +198,8 @@ impl VerdictWriter<'_> {
             Target::Server(_) | Target::Service => format!("the {noun}"),
         };
         match fault.start {
-            Start::At(_) => format!("{name} {}", start_clause(fault.start)),
+            // A rounded time could be that of another fault.
+            Start::At(at) => format!("{name} at {}", format_instant(at)),
             Start::After { .. } => name,
         }
     }
@@ -193,6 +213,11 @@ impl VerdictWriter<'_> {
                     "the {} lease outlasts the {}",
                     self.lease(),
                     fault_noun(observed.fault.kind)
+                )
+            }
+            HarmlessReason::RenewsDuringDelay(holder) => {
+                format!(
+                    "{holder} renews its lease, and still holds the lock when the {write} arrives"
                 )
             }
             HarmlessReason::WriteInTime(holder) if observed.fault.kind == FaultKind::Delay => {
@@ -212,7 +237,11 @@ impl VerdictWriter<'_> {
             HarmlessReason::NotHolder(client) => format!("{client} does not hold the lock then"),
             HarmlessReason::NoHolder => "no holder is affected".into(),
             HarmlessReason::NoBlockedRenewal(holder) => match self.setup.clients[holder].renewal {
-                RenewalPolicy::Never if self.setup.profile().expires() => {
+                RenewalPolicy::Never
+                    if self.setup.profile().expires()
+                        && observed.fault.kind != FaultKind::Restart
+                        && !observed.fault.kind.is_clock_change() =>
+                {
                     format!("{holder} does not renew its lease anyway")
                 }
                 _ => format!("that is not why {holder} loses the lock"),

@@ -4,7 +4,7 @@ use std::ops::RangeInclusive;
 
 use locksim_analysis::assumption::Assumption;
 use locksim_analysis::explanation::{
-    Explanation, Headline, IntervalSummary, LeaderCondition, Note, StepKind, Tone,
+    Explanation, Headline, IntervalSummary, LeaderCondition, Note, StepKind, StepdownEffect, Tone,
 };
 use locksim_analysis::run::Overlap;
 use locksim_model::event::Period;
@@ -22,10 +22,21 @@ impl VerdictWriter<'_> {
     pub(super) fn title(&self, explanation: &Explanation) -> String {
         use Headline::*;
         let keeps_lock = |kind: &StepKind| matches!(kind, StepKind::LockKept(..)) && kind.is_luck();
+        let stepdown = explanation.notes.iter().find_map(|note| match note {
+            Note::Stepdown(effect) if self.run.has_several_faults() => Some(*effect),
+            _ => None,
+        });
         let suffix = match (explanation.tone, &explanation.headline) {
-            (Some(Tone::Luck), NothingLost | DataSafe(_) | JobsDone | LeaderRemains(_)) => {
-                ", but only by luck"
-            }
+            (
+                Some(Tone::Luck),
+                NothingLost | SavedByLockDelay | DataSafe(_) | JobsDone | LeaderRemains(_),
+            ) => ", but only by luck",
+            // The gaps alone would be no failure.
+            (Some(Tone::Failure), NoLeader(_)) => match stepdown {
+                Some(StepdownEffect::Unnecessary) => ", and a leader steps down needlessly",
+                Some(StepdownEffect::TooLate) => ", and a leader steps down too late",
+                Some(StepdownEffect::PreservedSafety) | None => "",
+            },
             (Some(Tone::Luck), _)
                 if explanation.episodes.iter().any(|chain| chain.has(keeps_lock)) =>
             {
@@ -52,6 +63,7 @@ impl VerdictWriter<'_> {
             (UpdatesMissing { missing, .. }, Some(Tone::Luck) | None) => {
                 &UpdatesMissing { missing: missing.clone(), safe: Vec::new() }
             }
+            (SavedByLockDelay, Some(Tone::Luck)) => &NothingLost,
             // "While healthy" would read as a reproach.
             (Stepdown { clients, condition: LeaderCondition::Healthy }, tone)
                 if tone != Some(Tone::Failure) =>

@@ -2,7 +2,8 @@
 //! returns text that still needs its initial capital and its final period.
 
 use locksim_analysis::explanation::{
-    ExpiryCause, Leeway, LockEnd, LockHazard, Progress, Protection, ReleaseRetries,
+    Chain, ExpiryCause, Leeway, LockEnd, LockHazard, NodeFailureTiming, Progress, Protection,
+    ReleaseRetries,
 };
 use locksim_analysis::run::NEVER;
 use locksim_model::causes::ObservedFault;
@@ -188,7 +189,12 @@ impl VerdictWriter<'_> {
         stops_renewals: bool,
     ) -> String {
         let fault = self.observed_fault(observed);
-        let subject = self.holder_that(holder, progress);
+        let is_write_told = self.episodes.iter().flat_map(Chain::faults).any(|delay| {
+            delay.fault.target.writer() == Some(holder) && delay.span.contains(observed.span.from)
+        });
+        let told =
+            if is_write_told && progress == Progress::Wrote { Progress::Started } else { progress };
+        let subject = self.holder_that(holder, told);
         let duration =
             nowrap_duration(&format_exact(self.duration(observed))) + self.in_all(observed);
         let renewal = |text: &str| if stops_renewals { text.to_string() } else { String::new() };
@@ -201,7 +207,7 @@ impl VerdictWriter<'_> {
 
         match observed.fault.kind {
             _ if progress == Progress::Exited => {
-                format!("{fault}, while the lock that {holder} has left behind is still held")
+                format!("{fault}, while the lock that {holder} did not release is still held")
             }
             FaultKind::Pause if progress == Progress::Checked => {
                 let check = if has_lease {
@@ -229,7 +235,7 @@ impl VerdictWriter<'_> {
                 format!("{subject} crashes without writing or releasing the lock")
             }
             FaultKind::Crash if progress == Progress::Requested => {
-                format!("{subject} crashes. Its request still wins the lock")
+                format!("{subject} crashes. Its request will still win the lock")
             }
             FaultKind::Crash => format!("{subject} crashes while it holds the lock"),
             FaultKind::Shutdown => format!("{subject} is shut down"),
@@ -330,7 +336,7 @@ impl VerdictWriter<'_> {
                 connection.idle_check,
                 format_duration(self.setup.profile().keepalive())
             ),
-            LockEnd::NodeFailed => self.failed_node(holder, backend),
+            LockEnd::NodeFailed(timing) => self.failed_node(holder, timing),
             LockEnd::ConnectionReused => {
                 format!(
                     "the lock belongs to a pooled connection, which the pool hands from {holder} to another client"
@@ -415,11 +421,25 @@ impl VerdictWriter<'_> {
         }
     }
 
-    fn failed_node(&self, holder: ClientId, backend: &str) -> String {
-        format!(
-            "after {}, {holder}’s node fails its health check, so {backend} ends the session, whatever is left of the lease",
-            format_duration(self.setup.profile().node_timeout().unwrap_or_default())
-        )
+    fn failed_node(&self, holder: ClientId, timing: NodeFailureTiming) -> String {
+        let backend = self.service.backend;
+        let timeout = format_duration(self.setup.profile().node_timeout().unwrap_or_default());
+        let fails = format!("{holder}’s node fails its health check");
+        let ends = "ends the session, whatever is left of the lease";
+        match timing {
+            NodeFailureTiming::AfterOutage => {
+                format!(
+                    "{fails}, but {backend} can end the session only once it is available again"
+                )
+            }
+            // The sentence before this one can be about another fault.
+            NodeFailureTiming::AtTimeout if self.run.has_several_faults() => {
+                format!("{fails} {timeout} into the partition, so {backend} {ends}")
+            }
+            NodeFailureTiming::AtTimeout => {
+                format!("after {timeout}, {fails}, so {backend} {ends}")
+            }
+        }
     }
 
     pub(super) fn lock_kept(&self, holder: ClientId, protection: Protection) -> String {

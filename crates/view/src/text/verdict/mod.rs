@@ -112,12 +112,13 @@ pub fn verdict(run: &Run, explanation: &Explanation) -> Verdict {
     let writer = VerdictWriter {
         run,
         setup,
+        episodes,
         service: service_text(setup.service.kind()),
         renewer: renewer_name(run.params()),
     };
 
     let steps = episodes.numbered_steps().into_iter().map(|step| VerdictStep {
-        text: nowrap_units(&writer.numbered_step(&step.content, episodes)),
+        text: nowrap_units(&writer.numbered_step(&step.content)),
         event: step.event,
     });
     let notes = notes.iter().map(|note| writer.note(note));
@@ -170,6 +171,7 @@ pub fn loss_threshold_verdict(duration: Duration, verdict: &Verdict) -> Verdict 
 struct VerdictWriter<'a> {
     run: &'a Run,
     setup: &'a Setup,
+    episodes: &'a Episodes,
     service: &'static ServiceText,
     /// What renews a lease, as in "A’s *library*".
     renewer: &'static str,
@@ -186,7 +188,7 @@ impl VerdictWriter<'_> {
         if self.run.is_safe_at_any_timing() { "" } else { "by luck, " }
     }
 
-    fn numbered_step(&self, content: &StepContent, episodes: &Episodes) -> String {
+    fn numbered_step(&self, content: &StepContent) -> String {
         let (chain, parts) = match content {
             StepContent::Parts(chain, parts) => (chain, parts),
             StepContent::Rest(faults) => return sentence(&self.remaining_faults(faults)),
@@ -198,7 +200,8 @@ impl VerdictWriter<'_> {
         let text = sentences.collect::<Vec<String>>().join(" ");
 
         // The episodes of different jobs would otherwise read as one story.
-        let begins_episode = !episodes.others.is_empty() && ptr::eq(parts[0], chain.parts()[0]);
+        let begins_episode =
+            !self.episodes.others.is_empty() && ptr::eq(parts[0], chain.parts()[0]);
         let job = chain.tenure.and_then(|index| self.run.attempt_for_tenure(index).period);
         // A fault such as a clock change can begin several jobs before it has an effect.
         let current = self.run.job_due_at(parts[0].event);

@@ -4,14 +4,14 @@ use locksim_analysis::explanation::{
     DowntimeCause, DowntimeNote, LockEnd, Note, RetryOutcome, StepdownEffect,
 };
 use locksim_analysis::run::RejectedWrite;
-use locksim_model::{ClientId, Property, Time, WorkloadKind};
+use locksim_model::{ClientId, Fault, Property, Time, WorkloadKind};
 use locksim_params::schema::name;
 use locksim_params::{ClientABehavior, Key};
 
 use super::headline::clients_do;
 use super::{FENCING_GAP_NOTE, VerdictWriter, sentence};
 use crate::text::assumption::describe_assumption;
-use crate::text::faults::fault_noun;
+use crate::text::faults::{fault_clause, fault_noun};
 use crate::text::names::{property_clause, storage_check_predicate};
 use crate::text::phrases::{
     describe_rejection, format_approx, format_duration, join_clauses, spell_count, spell_number,
@@ -28,13 +28,15 @@ impl VerdictWriter<'_> {
                 format!("{heading} here: {}", self.settings(keys))
             }
             Note::HarmlessFaults(faults) => self.harmless_faults(faults),
-            Note::Violation { headline, settings, until, .. } => {
-                let reason = match (settings.as_slice(), *until) {
+            Note::Violation { headline, faults, settings, until, .. } => {
+                let mut causes = self.fault_clauses(faults);
+                causes.extend(settings.iter().map(|key| self.setting(key)));
+                let reason = match (causes.as_slice(), *until) {
                     ([], None) => String::new(),
                     ([], Some((client, reason))) => {
                         format!(", because {client} stops only when {}", self.stop_reason(reason))
                     }
-                    _ => format!(", because {}", self.settings(settings)),
+                    _ => format!(", because {}", join_clauses(&causes)),
                 };
                 self.headline(headline) + &reason
             }
@@ -154,6 +156,10 @@ impl VerdictWriter<'_> {
         join_clauses(&keys.iter().map(|key| self.setting(key)).collect::<Vec<String>>())
     }
 
+    fn fault_clauses(&self, faults: &[Fault]) -> Vec<String> {
+        faults.iter().map(|fault| fault_clause(fault, self.setup)).collect()
+    }
+
     fn setting(&self, key: &Key) -> String {
         let run = self.run.resolved.to_custom();
         let setup = self.setup;
@@ -177,7 +183,7 @@ impl VerdictWriter<'_> {
     }
 
     fn downtime(&self, downtime: &DowntimeNote) -> String {
-        let DowntimeNote { duration, ref causes, is_partial, .. } = *downtime;
+        let DowntimeNote { duration, ref faults, ref causes, is_partial, .. } = *downtime;
         let setup = self.setup;
         let profile = setup.profile();
         let describe = |cause: &DowntimeCause| match cause {
@@ -201,7 +207,8 @@ impl VerdictWriter<'_> {
                 "a waiter that hears of no release sleeps until the lease would have expired".into()
             }
         };
-        let reasons: Vec<String> = causes.iter().map(describe).collect();
+        let mut reasons = self.fault_clauses(faults);
+        reasons.extend(causes.iter().map(describe));
         let reasons = join_clauses(&reasons);
 
         let subject = match downtime.late_candidate {

@@ -318,7 +318,7 @@ impl VerdictWriter<'_> {
                 format_approx(time)
             ),
             (Some(TakeoverDelay::NoCandidate), _) => {
-                format!("no candidate is running until {client} restarts. It")
+                format!("nobody campaigns until {client} has restarted. It")
             }
             (Some(TakeoverDelay::Polling), None) => {
                 format!("{who} polls only {interval}. At its next poll, it")
@@ -545,6 +545,9 @@ impl VerdictWriter<'_> {
             NearMissReason::BeforeRead(reader) => {
                 format!("{write}, but {luck}{reader} has not read the file yet")
             }
+            NearMissReason::ReaderStops(reader) => format!(
+                "{write}. Client {reader} has a copy without that write, but {luck}it never writes that copy"
+            ),
             NearMissReason::ReplacesRepeat => {
                 format!("{write}, but {luck}that replaces only a repeat of what {client} has read")
             }
@@ -569,6 +572,9 @@ impl VerdictWriter<'_> {
                     format_duration(deadline.saturating_sub(margin)),
                     format_duration(deadline)
                 )
+            }
+            (WorkStopReason::ResumesPastDeadline, _) => {
+                "it resumes, and finds that it has missed its deadline".into()
             }
             (WorkStopReason::LocalExpiry, _) => "it sees that its lease has expired".into(),
             (WorkStopReason::ExpiryAtRenewal, _) => {
