@@ -5,6 +5,7 @@
 
 import { readFileSync, renameSync, writeFileSync } from "node:fs";
 import binaryen from "binaryen";
+import { functionBodies, nameSection, orderBySimilarity } from "./order.mjs";
 
 // The WebAssembly features that the Rust compiler enables by default.
 const { BulkMemory, BulkMemoryOpt, MutableGlobals, NontrappingFPToInt, ReferenceTypes, SignExt } = binaryen.Features;
@@ -23,8 +24,15 @@ for (const files = process.argv.slice(2); files.length;) {
   // Instances of one generic function have similar code, which compresses better side by side.
   module.runPasses(["reorder-functions-by-name"]);
   module.runPasses(["strip-producers", "strip-target-features"]);
-  // Write and then rename, so that an interrupted build leaves no partial output.
-  writeFileSync(`${output}.${process.pid}`, module.emitBinary());
-  renameSync(`${output}.${process.pid}`, output);
+  const optimized = module.emitBinary();
+  const bodies = functionBodies(optimized);
+  const names = nameSection(orderBySimilarity(bodies), module.getNumFunctions() - bodies.length);
   module.dispose();
+
+  const ordered = binaryen.readBinary(Buffer.concat([optimized, names]), FEATURES);
+  ordered.runPasses(["reorder-functions-by-name", "strip-target-features"]);
+  // Write and then rename, so that an interrupted build leaves no partial output.
+  writeFileSync(`${output}.${process.pid}`, ordered.emitBinary());
+  renameSync(`${output}.${process.pid}`, output);
+  ordered.dispose();
 }

@@ -22,8 +22,10 @@ struct Job<'a> {
 pub fn optimize(sh: &Shell, modules: &[PathBuf], cache: &Path) -> Result<()> {
     sh.create_dir(cache)?;
     // The lockfile is part of the cache key because it pins the Binaryen version.
-    let tool =
-        Sha256::new_with_prefix(sh.read_file("xtask/package-lock.json")? + &sh.read_file(SCRIPT)?);
+    let mut tool = Sha256::new();
+    for file in ["xtask/package-lock.json", SCRIPT, "xtask/split/order.mjs"] {
+        tool.update(sh.read_file(file)?);
+    }
     let mut jobs = Vec::new();
     for module in modules {
         let bytes = sh.read_binary_file(module)?;
