@@ -77,7 +77,8 @@ pub fn Caption(
         let scene = run.scene();
         let is_at_rest = !mode.is_in_playback() && !mode.is_quiz() && !run.is_pending();
         let has_room = scene.title().chars().count() <= MAX_TITLE_BESIDE_HINT;
-        is_first_page && is_at_rest && has_room && !scene.verdict.steps.is_empty()
+        let shows_markers = !mode.shows_cards() && !scene.verdict.steps.is_empty();
+        is_first_page && is_at_rest && has_room && shows_markers
     });
 
     view! {

@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 use locksim_params::schema;
-use locksim_view::player::Input;
+use locksim_view::player::{Input, Player, Viewing};
 
 use super::cards_slot::CardsToggle;
 use super::log::Log;
@@ -166,16 +166,33 @@ fn ShareDialog() -> impl IntoView {
 
     // A dialog that is removed while it is open sends no event.
     on_cleanup(move || panels.set_sharing(false));
+    let played = StoredValue::new(None::<Box<Player>>);
     let open = move |_| {
         // A live run is shared as its finished run. The link of any other includes the playback position,
         // which must not move while it is displayed.
-        player.send(Input::LeaveLiveRun);
+        if !player.get_untracked().is_played() {
+            player.send(Input::LeaveLiveRun);
+        }
         player.send(Input::Stop);
+        let stopped = player.get_untracked();
+        played.set_value(if stopped.is_played() { Some(Box::new(stopped)) } else { None });
+        player.send(Input::LeaveLiveRun);
         panels.set_sharing(dialog.get().is_some_and(|dialog| dialog.show_modal().is_ok()));
+    };
+    let on_close = move |_| {
+        panels.set_sharing(false);
+        // Going back in the history meanwhile has shown another run.
+        let is_unchanged = player.get_untracked().viewing() != Viewing::Unplayed;
+        if let Some(played) = played.write_value().take()
+            && is_unchanged
+            && !player.get_untracked().is_live()
+        {
+            player.send(Input::Restore(played));
+        }
     };
     view! {
         <button class="txt" data-id="Share" aria-haspopup="dialog" on:click=open>"Share"</button>
-        <dialog node_ref=dialog aria-label="Share" on:close=move |_| panels.set_sharing(false)>
+        <dialog node_ref=dialog aria-label="Share" on:close=on_close>
             <PanelHeader title="Share" on_close=move || drop(dialog.get().inspect(|dialog| dialog.close())) />
             <Lazy chunk=Chunk::Share is_wanted=Memo::new(move |_| panels.is_sharing()) />
         </dialog>

@@ -5,7 +5,7 @@ pub mod service_table;
 
 use leptos::prelude::*;
 use locksim_model::WorkloadKind;
-use locksim_params::presets::UserChoice;
+use locksim_params::presets::{ChoiceTracker, UserChoice};
 use locksim_params::{Query, Resolved};
 use locksim_view::diagram::Placement;
 use locksim_view::text::{premise, workload_note};
@@ -41,9 +41,6 @@ pub const EXPERIMENTS: [(&str, &str); 4] = [
     ("Short pause", "pause=3"),
     ("Redlock’s clock jump", "service=redlock&scenario=clock-jump"),
 ];
-
-/// The query string of the run in which the reader adds the faults.
-const PLAYED_EXPERIMENT: &str = "scenario=custom&work=3";
 
 /// What the simulator takes over from the static HTML that it replaces.
 #[derive(Default)]
@@ -165,9 +162,18 @@ fn Experiments(class: &'static str) -> impl IntoView {
         let aria_current = move || if is_current() { Some("true") } else { None };
         view! { <a href=["?", query].concat() data-id=label aria-current=aria_current>{label}</a> }
     };
-    let [first, second, third, fourth] = EXPERIMENTS;
-    let tabs = [first, second, third, fourth, ("You break things", PLAYED_EXPERIMENT)];
-    view! { <nav class=class aria-label="Things to try">{tabs.map(link)}</nav> }
+    // Unlike an experiment, this keeps the service, the workload and the storage check.
+    let played = Memo::new(move |_| {
+        let params = ChoiceTracker::default().apply(&url.query().params, UserChoice::BreakThings);
+        ["?", &Query::from(params).print()].concat()
+    });
+    let is_played = move || url.is_played() || url.query().params.awaits_faults();
+    view! {
+        <nav class=class aria-label="Things to try">
+            {EXPERIMENTS.map(link)}
+            <a href=played data-id="You break things" aria-current=move || is_played().then_some("true")>"You break things"</a>
+        </nav>
+    }
 }
 
 /// The line that names a workload other than the default, with the way back.

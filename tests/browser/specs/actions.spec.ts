@@ -66,8 +66,8 @@ for (const size of COMMON_WINDOWS) {
     await openStill(page, `./?service=redlock&${PLAYED}`);
     await expect(caption(page)).toHaveText(/Tap a machine to break it\.$/);
     await machine(page, "Lock service").click({ position: { x: 8, y: 8 } });
-    await button(page, "Server 3").click();
-    await expect(page.locator(".selection")).toContainText("Server 3, at 0.");
+    await button(page, "redis 3").click();
+    await expect(page.locator(".selection")).toContainText("Redis 3, at 0.");
     for (const offered of await page.locator(".selection button").all()) {
       await expectToFit(offered);
       const { width, height } = (await offered.boundingBox())!;
@@ -113,16 +113,43 @@ test("two leaders crash, Undo and Back take that back, and the link is the run t
   await expect(page.locator(".notice:visible")).toHaveCount(0);
 });
 
-test("Share has the finished run, and a link without faults that is not the preset has its verdict", async ({
+test("Share has the finished run and then returns, and a link without faults that is not the preset has its verdict", async ({
   page,
 }) => {
   await openStill(page, `./?${PLAYED}`);
   await act(page, "Client A", /^Pause A/);
   await button(page, "Share").click();
   await expect(caption(page)).toHaveText("B’s write is lost.");
+  await page.keyboard.press("Escape");
+  await expect(button(page, /^Resume A/)).toBeVisible();
+  await expect(caption(page)).toContainText("Client A is paused");
   await page.goto("./?scenario=custom&work=8&renew=off");
   await expect(page.locator(".actions-slot style")).toBeAttached();
   await expect(caption(page)).toHaveText(/is lost\.$/);
+});
+
+test("the tab keeps the settings, a double click acts once, and a run that is over offers its outcome", async ({
+  page,
+}) => {
+  await openStill(page, "./?service=zookeeper&storage=fencing");
+  const tab = page.getByRole("link", { name: "You break things" }).filter({ visible: true });
+  await tab.click();
+  await machine(page, "Client A").click();
+  expect(page.url()).toMatch(/service=zookeeper.*storage=fencing/);
+  await button(page, /^Crash A/).dblclick({ delay: 50 });
+  await stepTo(page, "No client has anything left to do");
+  await expect(tab).toHaveAttribute("aria-current", "true");
+  await button(page, "Show the outcome").click();
+  await expect(caption(page)).toHaveText(/^A’s update never happens/);
+});
+
+test("a second row of actions can be pressed at 320 px", async ({ page }) => {
+  await page.setViewportSize({ width: 320, height: 568 });
+  await openStill(page, `./?service=redlock&clients=3&${PLAYED}`);
+  await machine(page, "Lock service").click({ position: { x: 8, y: 8 } });
+  await button(page, "redis 5").click();
+  await button(page, "Cancel").click();
+  await expect(caption(page)).toContainText("Tap a machine");
 });
 
 test("Play lets a job go on after the clock has stopped", async ({ page }) => {

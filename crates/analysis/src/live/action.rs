@@ -38,12 +38,6 @@ pub enum ActionError {
     TooLate,
 }
 
-/// Returns the servers that are machines of their own. A single server is [`Machine::Service`].
-pub fn separate_servers(setup: &Setup) -> impl Iterator<Item = ServerId> + use<> {
-    let count = setup.servers();
-    ServerId::first(if count > 1 { count } else { 0 })
-}
-
 impl Machine {
     /// Returns the faults that the reader can start on this machine.
     fn faults(self, setup: &Setup) -> Vec<Fault> {
@@ -76,7 +70,7 @@ impl Machine {
             Machine::Service => {
                 let failover = Fault::new(FaultKind::Failover, Target::Service, Extent::Instant);
                 faults.extend([Fault::outage(Duration::ZERO), failover]);
-                if separate_servers(setup).next().is_none() {
+                if profile.servers == 1 {
                     faults.extend(of_server(ServerId::FIRST));
                 }
             }
@@ -91,9 +85,13 @@ impl Machine {
 }
 
 /// Returns the actions on `machine` at `now`. Where a fault is in progress, its opposite takes its place.
-/// The delay of a write that has yet to be sent has neither.
+/// The delay of a write that has yet to be sent has neither, and nor has a fault of a process that is gone.
 pub fn actions(machine: Machine, run: &Run, now: Time) -> Vec<Action> {
     let faults = &run.setup().faults;
+    let is_down = match machine {
+        Machine::Client(id) => run.attempt_at(id, now).exited_at().is_some_and(|at| at <= now),
+        Machine::Service | Machine::Server(_) => false,
+    };
     let action = |offered: Fault| {
         let mut alike = faults.iter().filter(|fault| is_alike(fault, &offered));
         if let Some(fault) = alike.clone().rfind(|fault| is_in_progress(fault, run, now)) {
@@ -104,7 +102,12 @@ pub fn actions(machine: Machine, run: &Run, now: Time) -> Vec<Action> {
                 && has_begun(fault, run, now)
                 && effect(run, fault).is_none_or(|effect| effect.span.from > now)
         };
-        if alike.any(awaits_write) { None } else { Some(Action::Start(offered)) }
+        let needs_process = [FaultKind::Pause, FaultKind::Delay].contains(&offered.kind);
+        if alike.any(awaits_write) || (needs_process && is_down) {
+            None
+        } else {
+            Some(Action::Start(offered))
+        }
     };
     machine.faults(run.setup()).into_iter().filter_map(action).collect()
 }

@@ -6,7 +6,5 @@
 mod action;
 mod open_run;
 
-pub use action::{
-    Action, ActionError, Machine, actions, latest_opposite, separate_servers, with_new_fault,
-};
+pub use action::{Action, ActionError, Machine, actions, latest_opposite, with_new_fault};
 pub use open_run::{OpenRun, TENTH, TICK, next_short_time, pause_until};

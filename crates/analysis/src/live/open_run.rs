@@ -194,6 +194,7 @@ fn is_decisive(kind: EventKind) -> bool {
             | EventKind::WriteSent { .. }
             | EventKind::WriteAccepted { .. }
             | EventKind::WriteRejected { .. }
+            | EventKind::WriteReplyReceived { .. }
             | EventKind::Resumed
             | EventKind::Restarted
     )

@@ -4,7 +4,7 @@ use locksim_analysis::live::{Action, ActionError, Machine, TENTH};
 use locksim_model::{FaultKind, FaultList, Setup, Target, Time};
 use locksim_params::ranges;
 
-use super::names::{backend_name, format_instant};
+use super::names::{backend_name, format_instant, server_name};
 use super::phrases::format_duration;
 
 /// The two lines of an action's button.
@@ -21,7 +21,7 @@ pub fn machine_name(machine: Machine) -> String {
     match machine {
         Machine::Client(id) => format!("Client {id}"),
         Machine::Service => "Lock service".into(),
-        Machine::Server(server) => format!("Server {}", server.number()),
+        Machine::Server(server) => format!("Redis {}", server.number()),
     }
 }
 
@@ -47,8 +47,7 @@ pub fn action_label(action: Action, setup: &Setup) -> ActionLabel {
             ("Disconnect".into(), format!("from {id}"))
         }
         (Action::End(_), Target::Connection(id, server)) => {
-            let peer =
-                server.map_or(backend.into(), |server| format!("server {}", server.number()));
+            let peer = server.map_or(backend.into(), |server| server_name(server, setup));
             (format!("Reconnect {id}"), format!("to {peer}"))
         }
         (Action::Start(_), Target::Message(..)) => ("Delay".into(), "its next write".into()),
@@ -65,7 +64,7 @@ pub fn action_label(action: Action, setup: &Setup) -> ActionLabel {
             (of(verb), meaning.into())
         }
         (Action::End(_), Target::Server(server)) if setup.servers() > 1 => {
-            ("Restart".into(), format!("server {}", server.number()))
+            ("Restart".into(), server_name(server, setup))
         }
         (Action::End(_), Target::Server(_)) => ("Restart".into(), backend.into()),
         (Action::End(_), Target::Service) => ("Bring back".into(), backend.into()),

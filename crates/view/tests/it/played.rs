@@ -4,8 +4,7 @@ use std::fmt::Write as _;
 
 use locksim_analysis::Run;
 use locksim_analysis::live::{
-    Action, ActionError, Machine, OpenRun, actions, latest_opposite, separate_servers,
-    with_new_fault,
+    Action, ActionError, Machine, OpenRun, actions, latest_opposite, with_new_fault,
 };
 use locksim_model::{
     ClientId, Duration, EventKind, FaultList, ServerId, ServiceKind, Start, Time, WorkloadKind,
@@ -117,7 +116,7 @@ fn label_of(action: Action, run: &Run) -> String {
 
 fn machines(run: &Run) -> Vec<Machine> {
     let clients = run.setup().client_ids().map(Machine::Client);
-    let servers = separate_servers(run.setup()).map(Machine::Server);
+    let servers = ServerId::separate(run.setup().servers()).map(Machine::Server);
     clients.chain([Machine::Service]).chain(servers).collect()
 }
 
@@ -484,4 +483,19 @@ fn outline_behind_the_cards_has_the_size_lanes_and_axis_of_the_diagram() {
         assert_eq!(outline.axis.x(session.now()), diagram.axis.x(session.now()));
         assert_eq!(outline.lanes, diagram.lanes);
     }
+}
+
+#[test]
+fn client_that_is_down_can_only_be_restarted_or_disconnected() {
+    let crashed = Session::invited("scenario=custom&work=3").press(A, "Crash").at_end();
+    let offered = actions(A, &crashed.run, crashed.now());
+    let labels = Vec::from_iter(offered.into_iter().map(|action| label_of(action, &crashed.run)));
+    assert_eq!(labels, ["Restart A as a new process", "Disconnect from etcd"]);
+}
+
+#[test]
+fn crash_at_the_caption_of_an_email_precedes_the_release() {
+    let sent = Session::invited("workload=cron&scenario=custom&work=3").until("sends the email");
+    let crashed = sent.press(A, "Crash");
+    assert_eq!(crashed.run.first_attempt(ClientId::A).released_at, None);
 }

@@ -1,7 +1,8 @@
 //! Selects a machine by its card or its tile.
 
 use leptos::prelude::*;
-use locksim_analysis::live::{Machine, separate_servers};
+use locksim_analysis::live::Machine;
+use locksim_model::ServerId;
 use web_sys::Element;
 
 use super::machine_button::{machine_button, use_select};
@@ -53,7 +54,7 @@ fn select_by_tile() {
         let index =
             std::iter::successors(Some(tile), Element::previous_element_sibling).count() - 1;
         // The tiles of a failover are no servers of a multi-server lock.
-        let server = separate_servers(run.scene_untracked().run.setup()).nth(index);
+        let server = ServerId::separate(run.scene_untracked().run.setup().servers()).nth(index);
         select(server.map_or(Machine::Service, Machine::Server));
     });
 }

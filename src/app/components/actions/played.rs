@@ -26,6 +26,12 @@ pub fn PlayedButtons(actor: Actor) -> impl IntoView {
         if is_last && has_stopped.get() { "btn action primary" } else { "btn action" }
     };
 
+    let skip_label = move || {
+        let is_decided = player.get().open_run().is_some_and(|open| !open.needs_end());
+        let is_over = has_stopped.get() && is_decided && !run.scene().run.is_recurring();
+        if is_over { "Show the outcome" } else { "Skip to the end" }
+    };
+
     // Any of these buttons can disappear with its own press.
     let keep_focus = || browser::focus_in_place("#simulator .play");
     let undo = move |_| {
@@ -50,7 +56,7 @@ pub fn PlayedButtons(actor: Actor) -> impl IntoView {
             <button class="btn step" aria-label="Previous" on:click=move |_| playback.step(-1)>"‹"</button>
             <button class="btn step" aria-label="Next" on:click=move |_| playback.step(1)>"›"</button>
             <button class="btn" data-id="undo" disabled=move || is_untouched.get() || run.is_pending() on:click=undo>"Undo"</button>
-            <button class=move || class(opposite.get().is_none()) data-id="skip" on:click=skip>"Skip to the end"</button>
+            <button class=move || class(opposite.get().is_none()) data-id="skip" on:click=skip>{skip_label}</button>
             {move || opposite.get().map(opposite_button)}
         </div>
     }

@@ -1,7 +1,7 @@
 //! The actions of the selected machine, which take the place of the caption and the buttons.
 
 use leptos::prelude::*;
-use locksim_analysis::live::{ActionError, Machine, actions, separate_servers};
+use locksim_analysis::live::{ActionError, Machine, actions};
 use locksim_model::ServerId;
 use locksim_params::schema;
 use locksim_view::text::actions::{action_error, machine_name, selection_heading};
@@ -33,10 +33,11 @@ pub fn SelectedActions(actor: Actor, machine: Machine) -> impl IntoView {
     };
     let action_buttons = actions(machine, &scene.run, now).into_iter().map(action_button);
 
-    let servers = (machine == Machine::Service).then(|| separate_servers(scene.run.setup()));
+    let servers =
+        (machine == Machine::Service).then(|| ServerId::separate(scene.run.setup().servers()));
     let server_button = |server: ServerId| {
         let on_click = move |_| select(Machine::Server(server));
-        view! { <button class="btn server" on:click=on_click><small>"Server"</small> " " <span>{server.number().to_string()}</span></button> }
+        view! { <button class="btn server" on:click=on_click><small>"redis"</small> " " <span>{server.number().to_string()}</span></button> }
     };
 
     let cancel = move || {
