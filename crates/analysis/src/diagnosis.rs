@@ -226,7 +226,8 @@ pub fn rerun_without(run: &Resolved, trace: &Trace, causes: &[Cause]) -> Setup {
     Setup { min_duration: until.since(Time::ZERO), ..*without_causes(run, causes).setup() }
 }
 
-/// Returns whether one of `faults` would hit the work of another holder, or of none, in the run without `causes`.
+/// Returns whether one of `faults`, or one that never takes effect, would hit the work of another holder,
+/// or of none, in the run without `causes`.
 /// Faults that start at a fixed time do not move with the events around them, so such a rerun says
 /// nothing about `causes` themselves.
 pub fn shifts_faults(
@@ -249,14 +250,17 @@ pub fn shifts_faults(
         };
         Some(holder.flatten().filter(|client| !is_done(client)))
     };
-    let mut timed = faults.iter().filter(|observed| matches!(observed.fault.start, Start::At(_)));
+    let is_inactive =
+        |fault: &Fault| run.trace.causes.faults.iter().all(|observed| observed.fault != *fault);
+    let inactive = run.setup().faults.iter().copied().filter(is_inactive);
+    let mut timed = (faults.iter().map(|observed| observed.fault).chain(inactive))
+        .filter(|fault| matches!(fault.start, Start::At(_)));
     if timed.clone().next().is_none() {
         return false;
     }
     let rerun = Trace::with_budget(&rerun_without(&run.resolved, &run.trace, causes), budget);
-    timed.any(|observed| {
-        hit_holder(&rerun, observed.fault) != hit_holder(&run.trace, observed.fault)
-    })
+    timed
+        .any(|fault| hit_holder(&rerun, fault).flatten() != hit_holder(&run.trace, fault).flatten())
 }
 
 /// Returns every fault and setting that could be a cause: first client bugs, then faults, then

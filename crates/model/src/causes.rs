@@ -12,7 +12,7 @@ use std::ops::Index;
 
 use crate::activity::{Activity, Blocker};
 use crate::fact::{AbandonReason, Lease, MessageFate, MessageHeader, MessageTopic};
-use crate::fault::{Fault, OutageMode};
+use crate::fault::{Fault, FaultKind, OutageMode};
 use crate::node::{Attempt, ClientId, ProcessId, ServerId};
 use crate::time::{Duration, Interval, Time};
 
@@ -162,6 +162,11 @@ pub struct ObservedFault {
 }
 
 impl ObservedFault {
+    /// Returns whether this is a partition or an outage.
+    pub fn blocks_messages(&self) -> bool {
+        self.fault.kind == FaultKind::Partition || self.is_outage()
+    }
+
     /// Returns whether the fault is in effect at some time from `from` to `to`, both inclusive.
     pub fn overlaps(&self, from: Time, to: Time) -> bool {
         self.span.from <= to && (from < self.span.to || from <= self.span.from)

@@ -516,10 +516,10 @@ impl Recorder {
         if let (Some(period), Some(waiter)) = (&mut period, claimant) {
             let unseen = period.lease.from..self.clients[waiter.index()].lease_observed_at;
             let mut streaks = self.causes.failed_messages.iter();
-            // The renewals of a former holder would not have shown it the record.
+            // No other message of a former holder would have shown it the record.
             let blinding = streaks.rfind(|streak| {
                 streak.header.client == waiter
-                    && streak.header.topic != MessageTopic::Renewal
+                    && matches!(streak.header.topic, MessageTopic::Request | MessageTopic::Grant)
                     && unseen.contains(&streak.last)
             });
             period.restarted_by = blinding.map(|streak| streak.fault);

@@ -35,6 +35,9 @@ pub struct Chain {
     pub hidden_servers: Vec<ObservedFault>,
     /// The index in [`Run::tenures`] of the tenure that the steps follow, if they follow one.
     pub tenure: Option<usize>,
+    /// The index of the event that grants the lock, if the episode's fault hits a client that is still
+    /// waiting for it. The episode is told there, after that of the previous holder.
+    pub late_grant: Option<usize>,
     /// Whether the run is too unusual for a causal chain. The steps then only list the faults that
     /// matter and the event that proves the outcome.
     pub is_fallback: bool,
@@ -89,16 +92,18 @@ impl Chain {
     }
 
     pub(super) fn first_event(&self) -> usize {
-        self.parts().first().map_or(0, |first| first.event)
+        self.parts().first().map_or(0, |first| first.event).max(self.late_grant.unwrap_or(0))
     }
 
-    /// Keeps the holder's fault from introducing its work, if an earlier fault has already hit it.
+    /// Keeps the holder's fault from introducing its work, if an earlier fault or step has done that.
     pub(super) fn introduce_holder_once(&mut self) {
         let first = self.faults().next();
+        let has_started =
+            self.has(|kind| matches!(kind, StepKind::Disruption(_, LockHazard::None(_))));
         for step in self.steps.iter_mut().chain(&mut self.complications) {
             if let StepKind::Disruption(_, LockHazard::Fault { fault, progress, .. }) =
                 &mut step.kind
-                && first.is_some_and(|first| first.id != fault.id)
+                && (has_started || first.is_some_and(|first| first.id != fault.id))
                 && matches!(progress, Progress::Acquired | Progress::Working)
             {
                 *progress = Progress::Started;

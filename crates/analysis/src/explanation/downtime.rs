@@ -2,7 +2,7 @@
 
 use locksim_model::activity::Blocker;
 use locksim_model::causes::EndingFault;
-use locksim_model::event::LockEndReason;
+use locksim_model::event::{LockEndReason, MessageTopic};
 use locksim_model::protocol::CleanupPolicy;
 use locksim_model::{ClientId, Duration, EventKind};
 
@@ -174,7 +174,12 @@ fn sleep_cause(run: &Run, waiter: &ClientAttempt) -> Option<DowntimeCause> {
     let poll = *setup.polling_range().end();
     let is_mostly_cleanup = library.cleanup == CleanupPolicy::Blocking
         && failure.is_some_and(|(_, sleep)| sleep > poll * 2);
-    if is_mostly_cleanup || poll.is_zero() {
+    // A former leader waits before its first request, however often it would poll afterward.
+    let is_first_request = waiter.number > run.first_attempt(waiter.id).number
+        && failure.is_none()
+        && run.denial(waiter).is_none()
+        && run.failed_messages(waiter, MessageTopic::Request).next().is_none();
+    if is_mostly_cleanup || is_first_request || poll.is_zero() {
         return None;
     }
     Some(DowntimeCause::Polling)

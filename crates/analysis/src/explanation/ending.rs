@@ -212,10 +212,9 @@ pub(super) fn completion(run: &Run, holder: &Holder) -> Option<Step> {
         .writes_of(holder.attempt)
         .next()
         .filter(|write| write.has_lock && write.has_lease && !run.workload().is_leader())?;
-    let obstacle = holder.obstacle(MessageTopic::Release, write.at).filter(|observed| {
-        observed.event < write.event
-            && (observed.is_outage() || observed.fault.kind == FaultKind::Partition)
-    });
+    let obstacle = holder
+        .obstacle(MessageTopic::Release, write.at)
+        .filter(|observed| observed.event < write.event && observed.blocks_messages());
     let ending = Ending::Completes(obstacle.map(|observed| observed.fault.kind));
     Some(Step { event: write.event, kind: StepKind::Ending(holder.client, ending) })
 }
@@ -357,12 +356,12 @@ fn withholds_stale_copy(run: &Run, attempt: &ClientAttempt) -> bool {
 pub(super) fn late_exit(holder: &Holder) -> Option<Step> {
     let exit = holder.halting_fault().filter(|exit| holder.tenure.span.to < exit.span.from)?;
     let attempt = holder.attempt;
+    let is_working = attempt.acquired_at.is_some() && attempt.aborted.is_none();
+    let owes_email = attempt.period.is_some() && is_working && attempt.write_sent_at.is_none();
     let role = match exit.fault.kind {
         FaultKind::Hang => None,
         _ if withholds_stale_copy(holder.run, attempt) => Some(FaultRole::DropsStaleCopy),
-        _ if attempt.period.is_some() && attempt.write_sent_at.is_none() => {
-            Some(FaultRole::EndsJob)
-        }
+        _ if owes_email => Some(FaultRole::EndsJob),
         _ => None,
     };
     Some(Step { event: exit.event, kind: StepKind::Complication(*exit, role) })

@@ -109,6 +109,7 @@ impl Episodes {
         episodes.end_at_handovers(run);
         episodes.drop_late_handovers(run);
         episodes.shorten_late_restart(run);
+        episodes.introduce_faults_once();
         episodes.add_remaining_faults(builder);
         episodes
     }
@@ -169,17 +170,21 @@ impl Episodes {
             claimed.or_else(|| self.unexplained_faults(run).find(|fault| chain.names(fault)));
         let Some(start) = first.map(|fault| fault.event) else { return };
 
+        let is_told =
+            |step: &Step| self.iter().flat_map(Chain::parts).any(|other| other.is_about_same(step));
+        let is_named = |fault: &ObservedFault| self.iter().any(|other| other.names(fault));
+        chain.steps.retain(|step| match step.kind {
+            StepKind::Complication(fault, _) => start <= fault.event || !is_named(&fault),
+            _ => !is_told(step),
+        });
+        // A fault within the episode stays, or a later part would rely on one that has not been introduced.
         let end = chain.steps.last().map_or(start, |last| last.event.max(start));
-        let is_told = |step: &Step| match step.kind {
-            // A fault in between stays, or this step would rely on one that has not been introduced.
+        chain.complications.retain(|step| match step.kind {
             StepKind::Complication(fault, _) => {
-                !(start..=end).contains(&fault.event)
-                    && self.iter().any(|other| other.names(&fault))
+                (start..=end).contains(&fault.event) || !is_named(&fault)
             }
-            _ => self.iter().flat_map(Chain::parts).any(|other| other.is_about_same(step)),
-        };
-        chain.steps.retain(|step| !is_told(step));
-        chain.complications.retain(|step| !is_told(step));
+            _ => !is_told(step),
+        });
         if !chain.states_hidden_servers() {
             for hidden in std::mem::take(&mut chain.hidden_servers) {
                 if !self.iter().any(|other| other.names(&hidden)) {
@@ -225,8 +230,8 @@ impl Episodes {
         }
     }
 
-    /// Keeps an episode within the worst one from running ahead to a handover: one after the lost write,
-    /// or one to a client about which the worst episode has more to say first.
+    /// Keeps an episode within the worst one from running ahead to a handover. That is one which follows
+    /// the lost write or the end of the new holder's earlier attempt, or which the worst episode tells too.
     fn drop_late_handovers(&mut self, run: &Run) {
         let events = &run.trace.events;
         for chain in &mut self.others {
@@ -238,16 +243,30 @@ impl Episodes {
                 }
                 _ => None,
             };
-            let precedes = |own: &Step, step: &Step| match own.kind {
-                StepKind::Ending(_, Ending::Overwrite { .. }) => own.event <= step.event,
+            let rules_out = |worst: &Step, handover: &Step| match worst.kind {
+                StepKind::Ending(_, Ending::Overwrite { .. }) => worst.event <= handover.event,
                 StepKind::Ending(client, _) => {
-                    own.event < step.event && events[step.event].client() == Some(client)
+                    worst.event < handover.event && events[handover.event].client() == Some(client)
                 }
-                _ => acquisition(own) == acquisition(step),
+                _ => acquisition(worst) == acquisition(handover),
             };
             chain.steps.retain(|step| {
-                acquisition(step).is_none() || !later.clone().any(|own| precedes(own, step))
+                acquisition(step).is_none() || !later.clone().any(|worst| rules_out(worst, step))
             });
+        }
+    }
+
+    /// Removes each step of the worst episode that only introduces a fault which another has told by then.
+    fn introduce_faults_once(&mut self) {
+        let is_repeat = |step: &Step| match step.kind {
+            StepKind::Fault(fault) => self
+                .others
+                .iter()
+                .any(|chain| chain.first_event() <= step.event && chain.names(&fault)),
+            _ => false,
+        };
+        if !self.worst.steps.iter().all(is_repeat) {
+            self.worst.steps.retain(|step| !is_repeat(step));
         }
     }
 
@@ -384,6 +403,9 @@ impl ChainBuilder<'_> {
                 ) => *progress = Progress::Working,
                 _ => {}
             }
+        }
+        if holder.attempt.acquired_at.is_none() {
+            chain.late_grant = Some(holder.tenure.event);
         }
         if let Some((period, last)) = missed.zip(chain.steps.last()) {
             chain.steps.push(Step { event: last.event, kind: StepKind::JobMissed(period) });

@@ -1,7 +1,7 @@
 //! Says why each fault that belongs to no episode is harmless.
 
 use locksim_model::causes::ObservedFault;
-use locksim_model::event::LockEndReason;
+use locksim_model::event::{LockEndReason, MessageTopic};
 use locksim_model::{ClientId, Fault, FaultKind, OutcomeClass, Start, Target};
 
 use super::chain::ChainBuilder;
@@ -37,8 +37,12 @@ pub enum HarmlessReason {
     RenewsDuringDelay(ClientId),
     /// This holder has already written.
     AlreadyWritten(ClientId),
+    /// It only holds up the release of this holder.
+    DelaysRelease(ClientId),
     /// No message is sent that it could block.
     NoTraffic,
+    /// A fault of this kind blocks the renewals of this holder that it would have blocked.
+    Masked(ClientId, FaultKind),
     /// It only holds up this client, which waits for the lock.
     DelaysWaiter(ClientId),
     /// It hits this client, which does not hold the lock.
@@ -137,20 +141,56 @@ impl ChainBuilder<'_> {
             return HarmlessReason::Protected(holder.client, protection);
         }
 
+        if let Some(holder) = &holder
+            && let Some(other) = masking_fault(holder, observed)
+        {
+            return HarmlessReason::Masked(holder.client, other.fault.kind);
+        }
         if blocks_nothing(run, observed) {
             return HarmlessReason::NoTraffic;
         }
         match holder {
             Some(holder) => reason_for_holder(run, observed, &holder),
-            None => reason_without_holder(run, observed),
+            None => match held_up_release(run, observed) {
+                Some(client) => HarmlessReason::DelaysRelease(client),
+                None => reason_without_holder(run, observed),
+            },
         }
     }
 }
 
 /// Returns whether a fault is a partition or an outage during which no message fails.
 fn blocks_nothing(run: &Run, observed: &ObservedFault) -> bool {
-    let is_network = observed.fault.kind == FaultKind::Partition || observed.is_outage();
-    is_network && run.trace.causes.failed_messages.iter().all(|streak| streak.fault != observed.id)
+    observed.blocks_messages()
+        && run.trace.causes.failed_messages.iter().all(|streak| streak.fault != observed.id)
+}
+
+/// Returns the holder whose release a partition or an outage holds up, if it gets through afterward.
+fn held_up_release(run: &Run, observed: &ObservedFault) -> Option<ClientId> {
+    let mut streaks = run.trace.causes.failed_messages.iter();
+    let release = streaks.find(|streak| {
+        (streak.fault, streak.header.topic) == (observed.id, MessageTopic::Release)
+    })?;
+    let tenure = run.tenure_at(release.last)?;
+    let is_released = tenure.client == release.header.client
+        && tenure.end_reason == Some(LockEndReason::Released);
+    if is_released && observed.blocks_messages() { Some(tenure.client) } else { None }
+}
+
+/// Returns the other fault that blocks the renewals of `holder` while `observed` would have.
+fn masking_fault<'a>(holder: &Holder<'a>, observed: &ObservedFault) -> Option<&'a ObservedFault> {
+    let causes = &holder.run.trace.causes;
+    let mut streaks = holder.run.failed_messages(holder.attempt, MessageTopic::Renewal);
+    let other = streaks.find(|streak| {
+        let is_total = streak.header.route.server().is_none();
+        is_total && streak.first < observed.span.to && observed.span.from <= streak.last
+    })?;
+    let has_lapsed = holder.attempt.lease_expired_at.is_some() || holder.attempt.aborted.is_some();
+    let is_masked = observed.blocks_messages()
+        && other.fault != observed.id
+        && has_lapsed
+        && holder.run.setup().profile().has_lease();
+    if is_masked { Some(&causes[other.fault]) } else { None }
 }
 
 /// Returns why a fault is harmless that hits `holder` while it works.
@@ -162,7 +202,11 @@ fn reason_for_holder(run: &Run, observed: &ObservedFault, holder: &Holder) -> Ha
         Some(_) => write.sent.fault == Some(observed.id),
         None => !run.workload().is_leader() && write.at <= span.to,
     });
+    let delays_release = held_up_release(run, observed) == Some(client);
     match write {
+        Some(write) if write.has_lock && delays_release => {
+            return HarmlessReason::DelaysRelease(client);
+        }
         Some(write) if write.event < observed.event => {
             return HarmlessReason::AlreadyWritten(client);
         }

@@ -364,6 +364,11 @@ pub(super) fn skip_at(run: &Run, event: usize, missed: Missed) -> Option<Step> {
     // Only a holder can be said to block a whole series of jobs.
     let missed = match (missed, blocker) {
         (Missed::One, _) | (_, Some(SkipCause::Denied(Blocker::Holder(_)))) => missed,
+        (Missed::Streak, None)
+            if reason == SkipReason::ServiceUnavailable && run.has_several_faults() =>
+        {
+            Missed::One
+        }
         (_, None) if run.tenure_at(skipped.at).is_some() => missed,
         _ => Missed::None,
     };

@@ -727,7 +727,8 @@ impl Step {
         )
     }
 
-    /// Returns whether both steps answer the same question about the same event.
+    /// Returns whether `other` answers the same question about the same event, or introduces the fault
+    /// that is all this step says.
     pub(super) fn is_about_same(&self, other: &Step) -> bool {
         let is_plain_fault = matches!(self.kind, StepKind::Fault(_)) && other.fault().is_some();
         self.event == other.event

@@ -4,15 +4,19 @@
 use locksim_model::activity::{Activity, Blocker};
 use locksim_model::causes::{FaultId, LeasePeriod, ObservedFault};
 use locksim_model::event::{LockEndReason, MessageTopic};
-use locksim_model::{ClientId, Duration, EventKind, Interval, RenewalPolicy, Time};
+use locksim_model::{
+    ClientId, Duration, EventKind, FaultKind, Interval, RenewalPolicy, Target, Time,
+};
 
 use super::restart;
 use crate::assumption::hides_server;
 use crate::explanation::chain::{Chain, ChainBuilder};
+use crate::explanation::downtime::MIN_REPORTED_DELAY;
 use crate::explanation::ending;
 use crate::explanation::holder::Holder;
 use crate::explanation::step::{
-    Ending, ExpiryCause, FaultRole, LockEnd, NodeFailureTiming, Rival, SkipCause, StepKind,
+    Ending, ExpiryCause, FaultRole, LockEnd, NodeFailureTiming, ReleaseRetries, Rival, SkipCause,
+    StepKind,
 };
 use crate::run::{AcceptedWrite, NEVER, Run};
 
@@ -76,6 +80,11 @@ impl ChainBuilder<'_> {
     }
 }
 
+/// Returns whether `fault` is an outage or starts an election.
+fn stops_service(run: &Run, fault: &ObservedFault) -> bool {
+    fault.is_outage() || run.trace.events[fault.event].kind == EventKind::LeaderLost
+}
+
 impl EpisodeFaults<'_> {
     /// Adds the faults that end the lock, or keep the holder's renewals or release from the service.
     fn add_lock_faults(&mut self, holder: &Holder) {
@@ -116,6 +125,7 @@ impl EpisodeFaults<'_> {
         add_streaks(MessageTopic::Release, tenure.span.from, role);
         self.add_release_pauses(holder);
         self.add_lease_restarts(holder);
+        self.add_own_clock_jumps(holder);
 
         for exit in causes.effects().filter(|observed| observed.fault.kind.ends_process()) {
             self.add_exit(holder, exit);
@@ -124,15 +134,15 @@ impl EpisodeFaults<'_> {
         if let Some(end) = tenure.end
             && tenure.end_reason != Some(LockEndReason::Released)
         {
-            if let Some(LeasePeriod { lease, restarted_by: Some(last), .. }) = end.period {
+            // A failed node ends its session whatever is left of the lease.
+            if let Some(LeasePeriod { lease, restarted_by: Some(last), .. }) = end.period
+                && tenure.end_reason != Some(LockEndReason::NodeFailed)
+            {
                 // Only the last restart of a lease is recorded, but each earlier recovery was one too.
                 let has_sessions = !self.run.setup().profile().is_timed_by_waiters();
                 let restarts = causes.effects().filter(|fault| {
-                    let is_election =
-                        self.run.trace.events[fault.event].kind == EventKind::LeaderLost;
                     let is_earlier = (lease.from..causes[last].span.to).contains(&fault.span.to);
-                    fault.id == last
-                        || has_sessions && is_earlier && (is_election || fault.is_outage())
+                    fault.id == last || has_sessions && is_earlier && stops_service(self.run, fault)
                 });
                 self.list.extend(restarts.map(|fault| (fault.id, Some(FaultRole::ProlongsLock))));
             }
@@ -143,32 +153,62 @@ impl EpisodeFaults<'_> {
 
     /// Adds the pauses that keep the holder from retrying its release once that could get through.
     fn add_release_pauses(&mut self, holder: &Holder) {
-        let Holder { client, tenure, .. } = *holder;
-        let Some(obstacle) = holder.obstacle(MessageTopic::Release, tenure.span.from) else {
+        let Holder { run, client, tenure, attempt, .. } = *holder;
+        let is_released = tenure.end_reason == Some(LockEndReason::Released);
+        if !is_released && holder.release_retries() == ReleaseRetries::None {
             return;
+        }
+
+        let causes = &run.trace.causes;
+        let obstacles = || {
+            let streaks = run.failed_messages(attempt, MessageTopic::Release);
+            streaks.map(|streak| causes[streak.fault].span).filter(|span| span.to != NEVER)
         };
-        for [before, own] in self.run.trace.causes.activities[client.index()].array_windows() {
+        // A client that is running would have retried by these times.
+        let retries = obstacles().map(|span| span.to + MIN_REPORTED_DELAY);
+        let chances =
+            Vec::from_iter(retries.filter(|at| {
+                tenure.span.contains(*at) && obstacles().all(|span| !span.contains(*at))
+            }));
+        for [before, own] in causes.activities[client.index()].array_windows() {
             if (before.activity, own.activity) == (Activity::Releasing, Activity::Paused)
-                && obstacle.span.to < own.span.to
-                && tenure.span.contains(own.span.from)
+                && chances.iter().any(|at| own.span.contains(*at))
             {
                 self.list.extend(own.fault.map(|id| (id, Some(FaultRole::BlocksRelease(client)))));
             }
         }
     }
 
-    /// Adds the faults after which the service restarts a lease that would have expired.
+    /// Adds the fault after which the service restarts a lease that has expired by the holder's clock,
+    /// unless the tenure ends with that lease.
     fn add_lease_restarts(&mut self, holder: &Holder) {
-        let Holder { client, attempt, .. } = *holder;
-        let period = attempt.lease_expired_at.and_then(|expiry| {
-            let leases = self.run.trace.causes.leases.iter();
-            leases.rev().find(|period| period.lease.client == client && period.lease.from < expiry)
+        let Holder { client, tenure, attempt, .. } = *holder;
+        let Some(expiry) = attempt.lease_expired_at else { return };
+        let overdue = self.run.trace.causes.leases.iter().rfind(|period| {
+            period.lease.client == client
+                && (attempt.started_at..expiry).contains(&period.lease.from)
         });
-        if let Some(LeasePeriod { restarted_by: Some(fault), lease, .. }) = period
-            && attempt.started_at <= lease.from
-            && !holder.tenure.end.is_some_and(|end| end.period.as_ref() == period)
+        let last = tenure.end.and_then(|end| end.period);
+        if overdue.copied() != last {
+            let fault = overdue.and_then(|period| period.restarted_by);
+            self.list.extend(fault.map(|id| (id, Some(FaultRole::ProlongsLock))));
+        }
+    }
+
+    /// Adds the jumps of the holder's clock, if it has stored a later time of expiry because of them.
+    fn add_own_clock_jumps(&mut self, holder: &Holder) {
+        let Holder { run, client, tenure, .. } = *holder;
+        if let Some(period) = tenure.end.and_then(|end| end.period)
+            && run.setup().profile().uses_client_clocks()
+            && tenure.end_reason == Some(LockEndReason::Expired)
+            && tenure.span.to.since(period.until) >= MIN_REPORTED_DELAY
         {
-            self.list.push((*fault, Some(FaultRole::ProlongsLock)));
+            let jumps = run.trace.causes.effects().filter(|jump| {
+                (jump.fault.kind, jump.fault.target)
+                    == (FaultKind::ClockJump, Target::Client(client))
+                    && jump.span.from <= period.lease.from
+            });
+            self.list.extend(jumps.map(|jump| (jump.id, Some(FaultRole::ProlongsLock))));
         }
     }
 
@@ -188,6 +228,7 @@ impl EpisodeFaults<'_> {
         }
 
         let causes = &run.trace.causes;
+        // A paused client would go on with its release, or whatever else follows its work.
         let last_activity = match causes.activity_before(client, event.at) {
             Some(pause)
                 if pause.activity == Activity::Paused && attempt.hold_ended_at < event.at =>
@@ -313,8 +354,7 @@ impl EpisodeFaults<'_> {
                     let own = run.trace.causes[id].span;
                     let mut outages = run.trace.causes.effects().filter(|other| other.is_outage());
                     (ended_at..ended_at + lock_delay).contains(&own.to)
-                        || outages
-                            .any(|outage| outage.span.from < own.from && own.to < outage.span.to)
+                        || outages.any(|outage| outage.id != id && outage.span.contains(own.to))
                 };
                 let waits = waits.filter(|activity| !activity.fault.is_some_and(is_masked));
                 self.list.extend(waits.filter_map(|activity| {
@@ -332,14 +372,10 @@ impl EpisodeFaults<'_> {
                 self.list.extend(outage.map(|id| (id, None)));
             }
             StepKind::LockEnd(_, LockEnd::NodeFailed(NodeFailureTiming::AfterOutage)) => {
-                let outages = run.trace.causes.effects().filter(|fault| fault.span.to == ended_at);
+                let outages = (run.trace.causes.effects())
+                    .filter(|fault| fault.span.to == ended_at && stops_service(run, fault));
                 self.list.extend(outages.map(|outage| (outage.id, None)));
             }
-            // A client that is stopped would have been denied too.
-            StepKind::Rival(
-                _,
-                Rival::Skips { blocker: Some(SkipCause::Denied(Blocker::LockDelay)), .. },
-            ) => {}
             StepKind::Rival(_, Rival::Skips { period, .. }) | StepKind::JobMissed(period) => {
                 let job = run.jobs.iter().find(|job| job.period == period && job.is_missed);
                 if let Some(job) = job
@@ -348,11 +384,24 @@ impl EpisodeFaults<'_> {
                     // The span includes the instant at which the last timer fires.
                     let last_timer = job.due + run.setup().last_start().since(Time::ZERO);
                     let to = at.max(last_timer + Duration::from_micros(1));
+                    // A client that is stopped would have fared no better than one that asks in vain.
+                    let is_futile = matches!(
+                        kind,
+                        StepKind::Rival(
+                            _,
+                            Rival::Skips { blocker: Some(SkipCause::Denied(_)), .. }
+                        )
+                    ) || (run.trace.causes.effects())
+                        .any(|fault| fault.is_outage() && fault.span.contains(job.due));
                     for client in run.setup().client_ids() {
                         let span = Interval { from: job.due, to };
                         let stops =
                             run.trace.causes.activities_in(client, span).filter(|activity| {
-                                matches!(activity.activity, Activity::Dead | Activity::Paused)
+                                !is_futile
+                                    && matches!(
+                                        activity.activity,
+                                        Activity::Dead | Activity::Paused
+                                    )
                             });
                         let role = Some(FaultRole::MissesJob(period));
                         self.list

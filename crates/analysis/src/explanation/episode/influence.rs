@@ -41,17 +41,27 @@ impl ChainBuilder<'_> {
             return Influence::None;
         }
         let others: Vec<ObservedFault> = episodes.iter().flat_map(Chain::faults).collect();
-        if Property::ALL.iter().all(is_same) {
+        if Property::ALL.iter().all(is_same) && without.missed == run.trace.outcome.missed {
             let delays_leader = self.prolongs_downtime(fault, &without)
                 && !shifts_faults(run, &causes, &others, self.budget);
-            return if delays_leader { Influence::Downtime } else { Influence::None };
+            // A write that is late but harmless is no violation, although it makes the outcome lucky.
+            let is_as_lucky =
+                (without.late_accepted == 0) == (run.trace.outcome.late_accepted == 0);
+            return match (delays_leader, is_as_lucky) {
+                (true, _) => Influence::Downtime,
+                (false, true) => Influence::None,
+                (false, false) => Influence::Timing,
+            };
         }
 
         // A pause that is over before anything goes wrong leaves nothing behind but a delay.
         let is_early_pause = fault.fault.kind == FaultKind::Pause
             && !others.is_empty()
             && others.iter().all(|other| fault.span.to <= other.span.from);
-        if is_early_pause || shifts_faults(run, &causes, &others, self.budget) {
+        // A fault that is harmless here may hit a holder in the rerun.
+        let all_others =
+            Vec::from_iter(run.chosen_faults().filter(|other| other.id != fault.id).copied());
+        if is_early_pause || shifts_faults(run, &causes, &all_others, self.budget) {
             Influence::Timing
         } else {
             Influence::Direct(without.class())

@@ -123,7 +123,7 @@ impl<'a> Holder<'a> {
     }
 
     /// Returns what becomes of the retries of the holder's release, whose first try has failed.
-    fn release_retries(&self) -> ReleaseRetries {
+    pub fn release_retries(&self) -> ReleaseRetries {
         let mut retries = self.run.trace.causes.release_retries.iter();
         let own = (self.client, self.attempt.number);
         let mut failures = self.run.failed_messages(self.attempt, MessageTopic::Release);

@@ -140,7 +140,7 @@ impl Holder<'_> {
         {
             let at = run.trace.events[expiry].at;
             if run.is_lease_suspended(self.client, at)
-                && fault.is_some_and(ObservedFault::is_outage)
+                && fault.is_some_and(|fault| fault.is_outage() || !self.stops_renewals(fault))
             {
                 return Some((shown, Protection::NoExpiryWithoutLeader));
             }

@@ -177,7 +177,11 @@ impl Notes<'_> {
 
     /// Returns the settings among `causes` that do more than move the run under its faults.
     fn needed_settings(&self, causes: &[Cause]) -> Vec<&'static Key> {
+        // Work within the lease matters only because several faults would hit other moments of less.
+        let is_work_incidental = self.run.has_several_faults()
+            && self.run.params().work < self.run.setup().granted_lease();
         let setting = |cause: &Cause| match *cause {
+            Cause::Setting(key) if key == &schema::WORK && is_work_incidental => None,
             Cause::Setting(key) if self.builder.is_needed(*cause, &self.episodes.worst) => {
                 Some(key)
             }
@@ -417,6 +421,7 @@ impl Notes<'_> {
             let mut own = activities.filter(|activity| activity.fault == Some(fault.id));
             own.any(|activity| activity.span.duration() > downtime.span.duration() / 4)
         };
+        // The note names the faults of a built-in scenario, or says "partly" if something else has.
         let is_scripted = !downtime.causes.is_empty() && self.is_caused_by_scenario(downtime.span);
         let is_responsible = |fault: &ObservedFault| is_scripted || takes_much(*fault);
         let faults = self.untold_faults(is_responsible);
@@ -551,7 +556,9 @@ fn stepdown_effect(run: &Run, budget: &StepBudget) -> StepdownEffect {
     let is_late = run.attempts().any(|attempt| {
         attempt.aborted.is_some_and(|(at, reason)| {
             let deadline = run.local_deadline(attempt.id, at);
+            // A leader that has already been replaced is no part of the violation.
             reason == AbortReason::SteppedDown
+                && run.holds_lock(attempt.id, at)
                 && deadline.is_some_and(|end| at.since(end) > Duration::from_secs(2))
         })
     });

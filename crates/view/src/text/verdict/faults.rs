@@ -98,9 +98,11 @@ impl VerdictWriter<'_> {
             }
             _ if process.is_brief && process.kills_writer => return restarts,
             (ProcessStart::RequestsLock, WorkloadKind::Update) if process.is_brief => {
-                return format!("it will restart {downtime} later, and start its update again");
+                return format!(
+                    "{client} will restart {downtime} later, and start its update again"
+                );
             }
-            _ if process.is_brief => return format!("it will restart {downtime} later"),
+            _ if process.is_brief => return format!("{client} will restart {downtime} later"),
             (_, WorkloadKind::Cron) => "does not resume the job",
             (ProcessStart::Idles, _) => "has nothing left to do",
             (_, WorkloadKind::Update) => "has no copy of the file, so it starts the update again",
@@ -220,7 +222,7 @@ impl VerdictWriter<'_> {
                     "{holder} renews its lease, and still holds the lock when the {write} arrives"
                 )
             }
-            HarmlessReason::WriteInTime(holder) if observed.fault.kind == FaultKind::Delay => {
+            HarmlessReason::WriteInTime(holder) if !observed.blocks_messages() => {
                 format!("{holder} still holds the lock when the {write} arrives")
             }
             HarmlessReason::WriteInTime(holder) => {
@@ -230,6 +232,12 @@ impl VerdictWriter<'_> {
                 format!("{holder}’s {write} has already arrived")
             }
             HarmlessReason::LeaseSuspended => "no lease expires while it is down".into(),
+            HarmlessReason::Masked(holder, kind) => {
+                format!("the {} already keeps {holder} from renewing", fault_noun(kind))
+            }
+            HarmlessReason::DelaysRelease(holder) => {
+                format!("that only holds up {holder}’s release")
+            }
             HarmlessReason::NoTraffic => "that blocks no message".into(),
             HarmlessReason::DelaysWaiter(waiter) => {
                 format!("{waiter} is only waiting for the lock then")

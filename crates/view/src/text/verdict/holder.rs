@@ -189,12 +189,15 @@ impl VerdictWriter<'_> {
         stops_renewals: bool,
     ) -> String {
         let fault = self.observed_fault(observed);
-        let is_write_told = self.episodes.iter().flat_map(Chain::faults).any(|delay| {
-            delay.fault.target.writer() == Some(holder) && delay.span.contains(observed.span.from)
+        // A fault since the write was sent has already taken the story past that point.
+        let sent_at = self.run.attempt_at(holder, observed.span.from).write_sent_at;
+        let is_past_write = self.episodes.iter().flat_map(Chain::faults).any(|earlier| {
+            earlier.fault.target.client() == Some(holder)
+                && earlier.event < observed.event
+                && sent_at.is_some_and(|at| at <= earlier.span.from)
         });
-        let told =
-            if is_write_told && progress == Progress::Wrote { Progress::Started } else { progress };
-        let subject = self.holder_that(holder, told);
+        let is_told = is_past_write && progress == Progress::Wrote;
+        let subject = self.holder_that(holder, if is_told { Progress::Started } else { progress });
         let duration =
             nowrap_duration(&format_exact(self.duration(observed))) + self.in_all(observed);
         let renewal = |text: &str| if stops_renewals { text.to_string() } else { String::new() };
@@ -235,7 +238,7 @@ impl VerdictWriter<'_> {
                 format!("{subject} crashes without writing or releasing the lock")
             }
             FaultKind::Crash if progress == Progress::Requested => {
-                format!("{subject} crashes. Its request will still win the lock")
+                format!("{holder} crashes while it waits, but its request still wins the lock")
             }
             FaultKind::Crash => format!("{subject} crashes while it holds the lock"),
             FaultKind::Shutdown => format!("{subject} is shut down"),
