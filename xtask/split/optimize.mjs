@@ -21,7 +21,7 @@ for (const files = process.argv.slice(2); files.length;) {
   module.optimize();
   // A second pass finds what the inlining of the first has exposed.
   module.optimize();
-  // Instances of one generic function have similar code, which compresses better side by side.
+  // The order below falls back on this one, in which instances of a generic function are neighbors.
   module.runPasses(["reorder-functions-by-name"]);
   module.runPasses(["strip-producers", "strip-target-features"]);
   const optimized = module.emitBinary();
@@ -31,6 +31,7 @@ for (const files = process.argv.slice(2); files.length;) {
 
   const ordered = binaryen.readBinary(Buffer.concat([optimized, names]), FEATURES);
   ordered.runPasses(["reorder-functions-by-name", "strip-target-features"]);
+  if (!ordered.validate()) throw new Error(`ordering the functions of ${input} has made it invalid`);
   // Write and then rename, so that an interrupted build leaves no partial output.
   writeFileSync(`${output}.${process.pid}`, ordered.emitBinary());
   renameSync(`${output}.${process.pid}`, output);

@@ -42,7 +42,7 @@ export function functionBodies(binary) {
 }
 
 /**
- * Returns the indexes of `bodies`. Each is that of the body which shares most with those just before it.
+ * Returns the indexes of `bodies` in a greedy order: the next body is the one most like those just placed.
  * @param {Uint8Array[]} bodies
  * @returns {number[]}
  */

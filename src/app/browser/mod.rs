@@ -363,10 +363,11 @@ pub fn find_control(container: &Element, id: &str) -> Option<web_sys::HtmlElemen
     container.query_selector(&format!("[data-id='{id}']")).ok()??.dyn_into().ok()
 }
 
-/// Makes a double click or a double tap one press, for the controls that match `selector`.
-pub fn ignore_double_clicks(selector: &'static str) {
+/// Makes a double click or a double tap one press, for the controls that match `selector`. Those that
+/// match `repeatable` take every press, except for the second half of such a double click.
+pub fn ignore_double_clicks(selector: &'static str, repeatable: &'static str) {
     let is_touch = matches_media("(pointer: coarse)");
-    let pressed_at = Cell::new(f64::MIN);
+    let pressed_at = Cell::new(None::<f64>);
     listen(&window(), "click", move |event| {
         let interval_ms = match event.unchecked_ref::<web_sys::MouseEvent>().detail() {
             2 => f64::INFINITY,
@@ -376,14 +377,15 @@ pub fn ignore_double_clicks(selector: &'static str) {
             1 if is_touch.get_untracked() => 300.0,
             _ => f64::MIN,
         };
-        if !is_within(event, selector) {
+        let is_repeatable = is_within(event, repeatable);
+        if !is_repeatable && !is_within(event, selector) {
             return;
         }
-        if event.time_stamp() - pressed_at.get() < interval_ms {
+        if pressed_at.get().is_some_and(|at| event.time_stamp() - at < interval_ms) {
             event.prevent_default();
             event.stop_propagation();
         } else {
-            pressed_at.set(event.time_stamp());
+            pressed_at.set(if is_repeatable { None } else { Some(event.time_stamp()) });
         }
     });
 }

@@ -21,7 +21,8 @@ pub fn init_page(query_string: &str, placement: Placement) {
     effect(|| {
         // These buttons mean something else after each press, or take the place of one that does.
         browser::ignore_double_clicks(
-            ".next-btn, .alternative, .forward, .answers .btn, .action, .played [data-id=undo]",
+            ".next-btn, .alternative, .forward, .answers .btn, .action",
+            ".played [data-id=undo]",
         );
         guard_native_sliders();
     });

@@ -168,11 +168,8 @@ fn ShareDialog() -> impl IntoView {
     on_cleanup(move || panels.set_sharing(false));
     let played = StoredValue::new(None::<Box<Player>>);
     let open = move |_| {
-        // A live run is shared as its finished run. The link of any other includes the playback position,
-        // which must not move while it is displayed.
-        if !player.get_untracked().is_played() {
-            player.send(Input::LeaveLiveRun);
-        }
+        // The link includes the playback position, which must not move while it is displayed. A live run
+        // is shared as its finished run instead, and a played one returns when the dialog closes.
         player.send(Input::Stop);
         let stopped = player.get_untracked();
         played.set_value(if stopped.is_played() { Some(Box::new(stopped)) } else { None });
@@ -182,9 +179,9 @@ fn ShareDialog() -> impl IntoView {
     let on_close = move |_| {
         panels.set_sharing(false);
         // Going back in the history meanwhile has shown another run.
-        let is_unchanged = player.get_untracked().viewing() != Viewing::Unplayed;
+        let is_same_run = player.get_untracked().viewing() != Viewing::Unplayed;
         if let Some(played) = played.write_value().take()
-            && is_unchanged
+            && is_same_run
             && !player.get_untracked().is_live()
         {
             player.send(Input::Restore(played));
