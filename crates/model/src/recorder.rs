@@ -395,6 +395,12 @@ impl Recorder {
             let begins_it = |first: &FaultId| {
                 effect_begun_by(&self.events[self.causes[*first].event]) == Some(effect)
             };
+            // A process that has exited stays paused or hung, but no further fault prolongs that.
+            if let Effect::Pause(client) | Effect::Hang(client) = effect
+                && self.fault_behind(Effect::Exit(client)).is_some()
+            {
+                return None;
+            }
             self.fault_behind(effect).filter(begins_it)
         });
         match shared {

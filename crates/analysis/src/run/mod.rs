@@ -569,7 +569,11 @@ impl Run {
         let clients: Vec<ClientId> =
             sorted_unique(self.attempts().filter(is_holder).map(|client| client.id));
         let last_two = clients.last_chunk::<2>()?;
-        Some(Overlap { span: Interval { from, to }, clients: last_two.to_vec() })
+        Some(Overlap {
+            span: Interval { from, to },
+            clients: last_two.to_vec(),
+            first_clients: last_two.to_vec(),
+        })
     }
 }
 

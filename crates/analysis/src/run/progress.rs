@@ -167,6 +167,7 @@ fn overlaps_among(trace: &Trace, counts: &dyn Fn(ClientId, Time) -> bool) -> Vec
             None => overlaps.push(Overlap {
                 span: Interval { from: event.at, to },
                 clients: working().collect(),
+                first_clients: working().collect(),
             }),
         }
     }

@@ -281,8 +281,10 @@ pub struct WriteArrival {
 pub struct Overlap {
     /// The interval of the overlap.
     pub span: Interval,
-    /// The clients, in alphabetical order.
+    /// The clients that take part at some time, in alphabetical order.
     pub clients: Vec<ClientId>,
+    /// Those of them with which the overlap begins.
+    pub first_clients: Vec<ClientId>,
 }
 
 impl ClientAttempt {

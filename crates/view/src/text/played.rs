@@ -54,7 +54,7 @@ pub fn event_caption(event: &AnnotatedEvent, run: &Run) -> Option<String> {
 
 fn overlap_caption(overlap: &Overlap, run: &Run) -> String {
     let activity = if run.workload().is_scheduled() { "run the job" } else { "act as leader" };
-    format!("Clients {} now {activity} at the same time.", join_clients(&overlap.clients))
+    format!("Clients {} now {activity} at the same time.", join_clients(&overlap.first_clients))
 }
 
 /// Returns the caption of a client's fault, or `None` if that of a story will do.

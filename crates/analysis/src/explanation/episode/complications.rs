@@ -422,9 +422,12 @@ impl EpisodeFaults<'_> {
                     && let writer = run.attempt_of(write.event)
                     && writer.tenure != tenure =>
             {
-                let span = Interval { from: writer.acquired_at.unwrap_or(at), to: at };
+                let late = run.accepted_writes.iter().rfind(|late| late.event < event);
+                let to = late.map_or(at, |late| late.at);
+                let span = Interval { from: writer.acquired_at.unwrap_or(at), to };
                 let stalls = run.trace.causes.activities_in(client, span);
-                let faults = stalls.filter_map(|activity| activity.fault).chain(write.fault);
+                let delay = if run.trace.events[write.event].at <= to { write.fault } else { None };
+                let faults = stalls.filter_map(|activity| activity.fault).chain(delay);
                 self.list.extend(faults.map(|id| (id, None)));
             }
             _ => {}

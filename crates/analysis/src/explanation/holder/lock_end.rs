@@ -338,6 +338,10 @@ impl Holder<'_> {
         let kind = fault.fault.kind;
         let span = fault.span;
         let lasts_whole_lease = span.duration() >= self.run.setup().granted_lease();
+        let continues = |other: &&ObservedFault| {
+            let is_total = other.blocks_messages() && other.fault.target.server().is_none();
+            is_total && other.span.contains(span.to) && other.span.contains(period.until)
+        };
         let disconnection = self.run.disconnection_at(self.client, period.until);
         if let Some(cause) = disconnection {
             ExpiryCause::StillDisconnected(cause)
@@ -345,6 +349,8 @@ impl Holder<'_> {
             ExpiryCause::Silenced(kind)
         } else if span.contains(period.until) {
             ExpiryCause::Remainder(kind, period.until.since(span.from))
+        } else if let Some(next) = self.faults.iter().find(continues) {
+            ExpiryCause::Silenced(next.fault.kind)
         } else {
             ExpiryCause::NoRetry(kind)
         }

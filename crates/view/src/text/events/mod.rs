@@ -115,12 +115,14 @@ impl Narrator<'_> {
     }
 
     fn describe_overlap(&self, overlap: &Overlap) -> String {
-        let all = if overlap.clients.len() > 2 { "all" } else { "both" };
+        let first = &overlap.first_clients;
+        let all = if first.len() > 2 { "all" } else { "both" };
         let activity =
             if self.setup.workload.kind().is_scheduled() { "run the job" } else { "act as leader" };
+        let later = if *first == overlap.clients { "" } else { ". At least two clients do so" };
         format!(
-            "Clients {} now {all} {activity} for {}.",
-            join_clients(&overlap.clients),
+            "Clients {} now {all} {activity}{later} for {}.",
+            join_clients(first),
             format_approx(overlap.span.duration())
         )
     }

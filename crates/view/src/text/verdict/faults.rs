@@ -236,7 +236,10 @@ impl VerdictWriter<'_> {
                 format!("the {} already keeps {holder} from renewing", fault_noun(kind))
             }
             HarmlessReason::DelaysRelease(holder) => {
-                format!("that only holds up {holder}’s release")
+                format!("the worst that it does is to hold up {holder}’s release")
+            }
+            HarmlessReason::RestartsLease(holder) => {
+                format!("that only postpones the expiry of {holder}’s lease")
             }
             HarmlessReason::NoTraffic => "that blocks no message".into(),
             HarmlessReason::DelaysWaiter(waiter) => {

@@ -100,10 +100,12 @@ impl VerdictWriter<'_> {
     }
 
     fn single_overlap(&self, overlap: &Overlap) -> String {
-        let subject = if self.run.workload().is_scheduled() {
-            format!("{} jobs", join_possessives(&overlap.clients))
-        } else {
-            format!("Leaders {}", join_clients(&overlap.clients))
+        let has_same_clients = overlap.first_clients == overlap.clients;
+        let subject = match (self.run.workload().is_scheduled(), has_same_clients) {
+            (true, true) => format!("{} jobs", join_possessives(&overlap.clients)),
+            (false, true) => format!("Leaders {}", join_clients(&overlap.clients)),
+            (true, false) => "Two or more jobs".into(),
+            (false, false) => "Two or more leaders".into(),
         };
         let is_endless = self.setup.has_unaware_leaders() && self.run.trace.end <= overlap.span.to;
         let bound = if is_endless { "at least " } else { "" };
