@@ -1,6 +1,6 @@
 //! Formatters, linters, type checks and the checks of the dependencies.
 //!
-//! `tsc` checks the TypeScript tests and the scripts in `assets`, but not the Node.js tools.
+//! `tsc` checks the TypeScript tests and the scripts in `assets`, and of the Node.js tools only `order.mjs`.
 //! Clippy’s warnings are errors only on the Rust version that `Cargo.toml` names.
 
 use std::path::Path;
