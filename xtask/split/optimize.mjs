@@ -29,7 +29,8 @@ for (const files = process.argv.slice(2); files.length;) {
   const names = nameSection(orderBySimilarity(bodies), module.getNumFunctions() - bodies.length);
   module.dispose();
 
-  const ordered = binaryen.readBinary(Buffer.concat([optimized, names]), FEATURES);
+  // The functions that wasm-bindgen adds can return several values.
+  const ordered = binaryen.readBinary(Buffer.concat([optimized, names]), FEATURES | binaryen.Features.Multivalue);
   ordered.runPasses(["reorder-functions-by-name", "strip-target-features"]);
   if (!ordered.validate()) throw new Error(`ordering the functions of ${input} has made it invalid`);
   // Write and then rename, so that an interrupted build leaves no partial output.

@@ -228,7 +228,11 @@ fn steps_are_in_the_order_of_time_and_point_to_their_events() {
     let reacquired = resolve_query(
         "service=kubernetes&workload=cron&scenario=revoke&lease=2.212&abort=on&work=1.573621&every=1.766141&hold=2.25",
     );
-    let listed = [tie, reacquired].map(|run| *run.params());
+    // An outage suspends the lease of a leader whose write is delayed for longer.
+    let suspended = resolve_query(
+        "service=consul&workload=leader&scenario=custom&lease=15&work=3&faults=outage:service:2.8:18,delay:A-storage:4:30",
+    );
+    let listed = [tie, reacquired, suspended].map(|run| *run.params());
     let played = sample(played_setups()).take(sweep::input_count(1_000));
     let restarts = sample(restart_setups()).take(sweep::input_count(1_000));
     for params in sample(any_setups())

@@ -139,10 +139,16 @@ impl Holder<'_> {
             && !self.has_written_before(expiry)
         {
             let at = run.trace.events[expiry].at;
-            if run.is_lease_suspended(self.client, at)
-                && fault.is_some_and(|fault| fault.is_outage() || !self.stops_renewals(fault))
+            let recovery = match fault {
+                Some(fault) if fault.is_outage() => Some(shown),
+                // Whatever else the fault does, it is an outage that lets the local lease expire.
+                Some(fault) if !self.stops_renewals(fault) => self.end_of_outage_at(at),
+                Some(_) | None => None,
+            };
+            if let Some(event) = recovery
+                && run.is_lease_suspended(self.client, at)
             {
-                return Some((shown, Protection::NoExpiryWithoutLeader));
+                return Some((event, Protection::NoExpiryWithoutLeader));
             }
             let renews = own_event(expiry, is_renewal).is_some();
             let reason = self.leeway(at);
@@ -184,6 +190,13 @@ impl Holder<'_> {
                 Some((own_event(start, is_release)?, Protection::DoneInTime { has_renewed }))
             }
         }
+    }
+
+    /// Returns the event that ends the outage which is in progress `at` that time, if the tenure outlasts it.
+    fn end_of_outage_at(&self, at: Time) -> Option<usize> {
+        let outage =
+            self.faults.iter().find(|fault| fault.is_outage() && fault.span.contains(at))?;
+        outage.end_event.filter(|event| self.end_event.is_none_or(|end| *event <= end))
     }
 
     /// Returns what preserves a lock that never expires, despite `fault`.
