@@ -506,7 +506,7 @@ impl<'a> ChainBuilder<'a> {
             let clients = self.first_and_last(&overlap.clients, from);
             clients.is_some_and(|[first, _]| std::ptr::eq(first, attempt))
         });
-        // Without a violation, the point is what has kept the overlap from doing harm.
+        // Without a violation, the point is why the overlap causes none.
         let keeps_working = match overlap {
             Some(overlap) if self.diagnosis.decisive_violation().is_some() => {
                 ending::keeps_working(run, attempt, overlap.span.from)

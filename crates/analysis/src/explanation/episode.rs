@@ -118,7 +118,7 @@ impl Episodes {
     fn add_remaining_faults(&mut self, builder: &ChainBuilder) {
         let run = builder.run;
         for fault in run.chosen_faults() {
-            if self.iter().any(|chain| chain.names(fault)) {
+            if self.names(fault) {
                 continue;
             }
 
@@ -148,12 +148,21 @@ impl Episodes {
         std::iter::once(&self.worst).chain(&self.others)
     }
 
+    /// Iterates over the faults that the episodes name, once for each mention.
+    pub fn faults(&self) -> impl Iterator<Item = ObservedFault> {
+        self.iter().flat_map(Chain::faults)
+    }
+
+    fn names(&self, fault: &ObservedFault) -> bool {
+        self.iter().any(|chain| chain.names(fault))
+    }
+
     /// Iterates over the chosen faults that no episode names.
     pub(super) fn unexplained_faults<'a>(
         &'a self,
         run: &'a Run,
     ) -> impl Iterator<Item = &'a ObservedFault> {
-        run.chosen_faults().filter(|fault| !self.iter().any(|chain| chain.names(fault)))
+        run.chosen_faults().filter(|fault| !self.names(fault))
     }
 
     /// Iterates over the chosen faults that no episode [claims](Chain::claims).
@@ -172,22 +181,21 @@ impl Episodes {
 
         let is_told =
             |step: &Step| self.iter().flat_map(Chain::parts).any(|other| other.is_about_same(step));
-        let is_named = |fault: &ObservedFault| self.iter().any(|other| other.names(fault));
         chain.steps.retain(|step| match step.kind {
-            StepKind::Complication(fault, _) => start <= fault.event || !is_named(&fault),
+            StepKind::Complication(fault, _) => start <= fault.event || !self.names(&fault),
             _ => !is_told(step),
         });
         // A fault within the episode stays, or a later part would rely on one that has not been introduced.
         let end = chain.steps.last().map_or(start, |last| last.event.max(start));
         chain.complications.retain(|step| match step.kind {
             StepKind::Complication(fault, _) => {
-                (start..=end).contains(&fault.event) || !is_named(&fault)
+                (start..=end).contains(&fault.event) || !self.names(&fault)
             }
             _ => !is_told(step),
         });
         if !chain.states_hidden_servers() {
             for hidden in std::mem::take(&mut chain.hidden_servers) {
-                if !self.iter().any(|other| other.names(&hidden)) {
+                if !self.names(&hidden) {
                     chain.add_complication(&hidden, None);
                 }
             }

@@ -4,7 +4,7 @@ use locksim_model::causes::ObservedFault;
 use locksim_model::event::Period;
 use locksim_model::{ClientId, Duration, FaultKind, OutcomeClass, Property};
 
-use super::chain::{Chain, ChainBuilder};
+use super::chain::ChainBuilder;
 use super::downtime::{Downtime, ends_with_election};
 use super::episode::Episodes;
 use super::step::{Ending, NearMissReason, StepKind};
@@ -269,13 +269,11 @@ impl Headline {
             Property::MissedJob => Headline::of_missed_jobs(run),
             Property::Stepdown => {
                 let has_fault = |client: &ClientId, kinds: &[FaultKind]| {
-                    episodes.iter().flat_map(Chain::faults).any(
-                        |ObservedFault { fault, .. }| {
-                            fault.target.client() == Some(*client)
-                                && fault.target.server().is_none()
-                                && kinds.contains(&fault.kind)
-                        },
-                    )
+                    episodes.faults().any(|ObservedFault { fault, .. }| {
+                        fault.target.client() == Some(*client)
+                            && fault.target.server().is_none()
+                            && kinds.contains(&fault.kind)
+                    })
                 };
                 let is_partitioned = |client| has_fault(client, &[FaultKind::Partition]);
                 let is_stalled = |client| has_fault(client, &[FaultKind::Pause, FaultKind::Hang]);

@@ -395,17 +395,15 @@ impl EpisodeFaults<'_> {
                         .any(|fault| fault.is_outage() && fault.span.contains(job.due));
                     for client in run.setup().client_ids() {
                         let span = Interval { from: job.due, to };
-                        let stops =
-                            run.trace.causes.activities_in(client, span).filter(|activity| {
-                                !is_futile
-                                    && matches!(
-                                        activity.activity,
-                                        Activity::Dead | Activity::Paused
-                                    )
-                            });
-                        let role = Some(FaultRole::MissesJob(period));
-                        self.list
-                            .extend(stops.filter_map(|activity| Some((activity.fault?, role))));
+                        if !is_futile {
+                            let stops =
+                                run.trace.causes.activities_in(client, span).filter(|activity| {
+                                    matches!(activity.activity, Activity::Dead | Activity::Paused)
+                                });
+                            let role = Some(FaultRole::MissesJob(period));
+                            self.list
+                                .extend(stops.filter_map(|activity| Some((activity.fault?, role))));
+                        }
                         self.add_obstacles(client, span);
                     }
                 }

@@ -5,7 +5,7 @@ use locksim_model::{FaultKind, Outcome, OutcomeClass, Property};
 
 use super::Episodes;
 use crate::diagnosis::{Cause, is_violated, rerun_without, shifts_faults};
-use crate::explanation::chain::{Chain, ChainBuilder};
+use crate::explanation::chain::ChainBuilder;
 use crate::explanation::downtime::{Downtime, MIN_REPORTED_DELAY, ends_with_election};
 
 /// What a rerun shows about a fault that no record ties to an episode.
@@ -40,7 +40,7 @@ impl ChainBuilder<'_> {
         if without.class() == OutcomeClass::Incomplete {
             return Influence::None;
         }
-        let others: Vec<ObservedFault> = episodes.iter().flat_map(Chain::faults).collect();
+        let others: Vec<ObservedFault> = episodes.faults().collect();
         if Property::ALL.iter().all(is_same) && without.missed == run.trace.outcome.missed {
             let delays_leader = self.prolongs_downtime(fault, &without)
                 && !shifts_faults(run, &causes, &others, self.budget);

@@ -142,7 +142,9 @@ impl Holder<'_> {
             let recovery = match fault {
                 Some(fault) if fault.is_outage() => Some(shown),
                 // Whatever else the fault does, it is an outage that lets the local lease expire.
-                Some(fault) if !self.stops_renewals(fault) => self.end_of_outage_at(at),
+                Some(fault) if !self.stops_renewals(fault) => {
+                    self.end_of_outage_at(at).filter(is_in_tenure)
+                }
                 Some(_) | None => None,
             };
             if let Some(event) = recovery
@@ -192,11 +194,11 @@ impl Holder<'_> {
         }
     }
 
-    /// Returns the event that ends the outage which is in progress `at` that time, if the tenure outlasts it.
+    /// Returns the event that ends the outage which is in progress `at` that time.
     fn end_of_outage_at(&self, at: Time) -> Option<usize> {
         let outage =
             self.faults.iter().find(|fault| fault.is_outage() && fault.span.contains(at))?;
-        outage.end_event.filter(|event| self.end_event.is_none_or(|end| *event <= end))
+        outage.end_event
     }
 
     /// Returns what preserves a lock that never expires, despite `fault`.

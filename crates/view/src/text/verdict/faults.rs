@@ -2,7 +2,7 @@
 //! episodes that have no step of their own, and harmless faults.
 
 use locksim_analysis::explanation::{
-    Chain, FaultRole, HarmlessFault, HarmlessReason, NewProcess, ProcessStart,
+    FaultRole, HarmlessFault, HarmlessReason, NewProcess, ProcessStart,
 };
 use locksim_model::causes::ObservedFault;
 use locksim_model::{
@@ -18,7 +18,7 @@ use crate::text::phrases::{format_duration, join_clauses, spell_number};
 impl VerdictWriter<'_> {
     /// Says that a further fault occurs, and what it does to its episode.
     pub(super) fn complication(&self, fault: &ObservedFault, role: Option<FaultRole>) -> String {
-        let mut told = self.episodes.iter().flat_map(Chain::faults);
+        let mut told = self.episodes.faults();
         let is_repeat = told.any(|other| {
             other.event < fault.event && other.fault.has_same_kind_and_target(&fault.fault)
         });

@@ -2,7 +2,7 @@
 //! returns text that still needs its initial capital and its final period.
 
 use locksim_analysis::explanation::{
-    Chain, ExpiryCause, Leeway, LockEnd, LockHazard, NodeFailureTiming, Progress, Protection,
+    ExpiryCause, Leeway, LockEnd, LockHazard, NodeFailureTiming, Progress, Protection,
     ReleaseRetries,
 };
 use locksim_analysis::run::NEVER;
@@ -191,7 +191,7 @@ impl VerdictWriter<'_> {
         let fault = self.observed_fault(observed);
         // A fault since the write was sent has already taken the story past that point.
         let sent_at = self.run.attempt_at(holder, observed.span.from).write_sent_at;
-        let is_past_write = self.episodes.iter().flat_map(Chain::faults).any(|earlier| {
+        let is_past_write = self.episodes.faults().any(|earlier| {
             earlier.fault.target.client() == Some(holder)
                 && earlier.event < observed.event
                 && sent_at.is_some_and(|at| at <= earlier.span.from)
