@@ -202,7 +202,8 @@ impl Client {
         lease_clock: LeaseClock,
         context: &mut Context,
     ) -> Option<ClientClock> {
-        if self.has_exited() && !self.fault_state.awaits_restart {
+        // The host of a process that has crashed or shut down keeps its clock for the next process.
+        if self.phase == Phase::Done && !self.fault_state.is_shutting_down {
             return None;
         }
         context.emit(Node::Client(self.id), EventKind::ClientClockChanged { direction, by, rate });

@@ -435,6 +435,13 @@ fn pause_ends_with_its_process() {
 }
 
 #[test]
+fn restart_leaves_an_earlier_jump_of_the_clock_in_the_past() {
+    let crashed = Session::invited("service=shedlock&scenario=custom&work=3").press(A, "Crash");
+    let jumped = crashed.press(A, "Jump").at_end();
+    assert_same_past(&jumped.run, &jumped.press(A, "Restart").run, jumped.now(), "");
+}
+
+#[test]
 fn seventeenth_fault_gets_a_message_that_names_the_limit() {
     let mut session = Session::invited("workload=leader&scenario=custom&work=3");
     for _ in 0..FaultList::MAX {
