@@ -236,31 +236,36 @@ pub fn shifts_faults(
     faults: &[ObservedFault],
     budget: &StepBudget,
 ) -> bool {
-    let hit_holder = |trace: &Trace, fault: Fault| {
-        let observed = trace.causes.faults.iter().find(|observed| observed.fault == fault)?;
-        let mut earlier = trace.events[..observed.event].iter().rev();
-        let holder = earlier.find_map(|event| match event.kind {
-            EventKind::Granted { client, .. } => Some(Some(client)),
-            EventKind::LockEnded { .. } => Some(None),
-            _ => None,
-        });
-        let is_done = |client: &ClientId| {
-            let last = trace.causes.activity_before(*client, observed.span.from);
-            last.is_some_and(|own| matches!(own.activity, Activity::Idle | Activity::Releasing))
-        };
-        Some(holder.flatten().filter(|client| !is_done(client)))
-    };
-    let is_inactive =
-        |fault: &Fault| run.trace.causes.faults.iter().all(|observed| observed.fault != *fault);
-    let inactive = run.setup().faults.iter().copied().filter(is_inactive);
-    let mut timed = (faults.iter().map(|observed| observed.fault).chain(inactive))
-        .filter(|fault| matches!(fault.start, Start::At(_)));
-    if timed.clone().next().is_none() {
-        return false;
+    timed_faults(run, faults).next().is_some() && {
+        let rerun = Trace::with_budget(&rerun_without(&run.resolved, &run.trace, causes), budget);
+        hits_other_holders(run, &rerun, faults)
     }
-    let rerun = Trace::with_budget(&rerun_without(&run.resolved, &run.trace, causes), budget);
-    timed
-        .any(|fault| hit_holder(&rerun, fault).flatten() != hit_holder(&run.trace, fault).flatten())
+}
+
+/// Returns what [`shifts_faults`] does, for a `rerun` that is already simulated.
+pub(crate) fn hits_other_holders(run: &Run, rerun: &Trace, faults: &[ObservedFault]) -> bool {
+    timed_faults(run, faults).any(|fault| hit_holder(rerun, fault) != hit_holder(&run.trace, fault))
+}
+
+/// Iterates over those of `faults`, and of the faults that never take effect, that start at a fixed time.
+fn timed_faults(run: &Run, faults: &[ObservedFault]) -> impl Iterator<Item = Fault> {
+    let all = faults.iter().map(|observed| observed.fault).chain(run.inactive_faults());
+    all.filter(|fault| matches!(fault.start, Start::At(_)))
+}
+
+/// Returns the holder that is at work when `fault` takes effect.
+fn hit_holder(trace: &Trace, fault: Fault) -> Option<ClientId> {
+    let observed = trace.causes.faults.iter().find(|observed| observed.fault == fault)?;
+    let mut earlier = trace.events[..observed.event].iter().rev();
+    let holder = earlier.find_map(|event| match event.kind {
+        EventKind::Granted { client, .. } => Some(Some(client)),
+        EventKind::LockEnded { .. } => Some(None),
+        _ => None,
+    })??;
+    let last = trace.causes.activity_before(holder, observed.span.from);
+    let is_done =
+        last.is_some_and(|own| matches!(own.activity, Activity::Idle | Activity::Releasing));
+    if is_done { None } else { Some(holder) }
 }
 
 /// Returns every fault and setting that could be a cause: first client bugs, then faults, then

@@ -7,9 +7,11 @@
 mod jobs;
 mod waiters;
 
+use std::cell::OnceCell;
+
 use locksim_model::causes::ObservedFault;
 use locksim_model::engine::StepBudget;
-use locksim_model::event::{AbortReason, LockEndReason, RejectReason, Write};
+use locksim_model::event::{LockEndReason, RejectReason, Write};
 use locksim_model::{ClientId, OutcomeClass, Property, Time};
 
 use super::downtime::{self, Downtime, ends_with_election};
@@ -142,6 +144,8 @@ pub(super) struct ChainBuilder<'a> {
     pub budget: &'a StepBudget,
     /// The causes and conditions of the most severe violation.
     causes: Vec<Cause>,
+    /// The run without each of `faults`, once it has been needed.
+    pub reruns: Vec<OnceCell<Run>>,
 }
 
 impl<'a> ChainBuilder<'a> {
@@ -155,7 +159,9 @@ impl<'a> ChainBuilder<'a> {
             Some(violation) => [&violation.causes[..], &violation.conditions].concat(),
             None => diagnosis.causes(),
         };
-        ChainBuilder { run, diagnosis, downtime, faults: &run.trace.causes.faults, budget, causes }
+        let faults = &run.trace.causes.faults;
+        let reruns = faults.iter().map(|_| OnceCell::new()).collect();
+        ChainBuilder { run, diagnosis, downtime, faults, budget, causes, reruns }
     }
 
     /// Returns the chain that explains the most severe violation, or why there is none.
@@ -241,12 +247,7 @@ impl<'a> ChainBuilder<'a> {
                 })
             }
             Property::Stepdown => {
-                let attempt = run.attempts().filter(|attempt| {
-                    attempt.aborted.is_some_and(|(at, reason)| {
-                        reason == AbortReason::SteppedDown && run.holds_lock(attempt.id, at)
-                    })
-                });
-                let first = attempt.min_by_key(|attempt| attempt.hold_ended_at)?;
+                let first = run.early_stepdowns().min_by_key(|attempt| attempt.hold_ended_at)?;
                 Some(self.follow(first.tenure?, None, ending::abort(run, first)))
             }
             Property::MissedJob => self.missed_jobs(),
@@ -358,7 +359,7 @@ impl<'a> ChainBuilder<'a> {
         let is_kept = matches!(lock, Some(Step { kind: StepKind::LockKept(..), .. }));
         let mut ending = ending.or_else(|| self.completion(&holder, &mut lock));
         if ending.is_none() && is_kept {
-            ending = ending::recovery(run, &holder);
+            ending = ending::recovery(run, &holder, disruption.as_ref().and_then(Step::fault));
         }
         Chain::new([disruption, lock, rival, ending], Some(index)).with_job_start(&holder)
     }

@@ -1,7 +1,7 @@
 //! The last step of a causal chain: how a client's work ends, and what storage does with it.
 
 use locksim_model::activity::Activity;
-use locksim_model::causes::{FailedMessages, SentWrite};
+use locksim_model::causes::{FailedMessages, ObservedFault, SentWrite};
 use locksim_model::engine::StepBudget;
 use locksim_model::event::{AbortReason, LockEndReason, MessageTopic, RejectReason, Write};
 use locksim_model::fact::{AbandonReason, MessageFate};
@@ -219,9 +219,14 @@ pub(super) fn completion(run: &Run, holder: &Holder) -> Option<Step> {
     Some(Step { event: write.event, kind: StepKind::Ending(holder.client, ending) })
 }
 
-/// Returns the step in which a holder that would otherwise have stopped reaches the service again.
-pub(super) fn recovery(run: &Run, holder: &Holder) -> Option<Step> {
+/// Returns the step in which a holder that would otherwise have stopped reaches the service again,
+/// unless that is after another fault than the one which is `told`.
+pub(super) fn recovery(run: &Run, holder: &Holder, told: Option<ObservedFault>) -> Option<Step> {
     let fault = holder.obstacle(MessageTopic::Renewal, holder.tenure.span.from)?;
+    if told.is_some_and(|told| told.id != fault.id) {
+        return None;
+    }
+
     let would_stop = run.setup().abort_policy(holder.client) > AbortPolicy::Never;
     let has_own_limit =
         run.setup().renewal_deadline().is_some() || holder.attempt.lease_expired_at.is_some();
@@ -347,9 +352,16 @@ pub(super) fn abort(run: &Run, attempt: &ClientAttempt) -> Option<Step> {
     })
 }
 
-/// Returns whether an attempt ends with a copy that it has not written, and never writes without the lock.
+/// Returns whether an attempt ends with a copy that it has not written although another client has
+/// acquired the lock, and never writes without the lock.
 fn withholds_stale_copy(run: &Run, attempt: &ClientAttempt) -> bool {
-    attempt.read_at > attempt.write_sent_at && run.writes_of(attempt).all(|write| write.has_lock)
+    let is_successor = |other: &ClientAttempt| {
+        attempt.tenure < other.tenure
+            && other.acquired_at.is_some_and(|at| at <= attempt.hold_ended_at)
+    };
+    attempt.read_at > attempt.write_sent_at
+        && run.writes_of(attempt).all(|write| write.has_lock)
+        && (!run.has_several_faults() || run.attempts().any(is_successor))
 }
 
 /// Returns the step in which a holder stops for good after it has lost the lock.

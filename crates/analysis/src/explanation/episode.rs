@@ -1,20 +1,21 @@
-//! Tells a run in episodes, one for each tenure or wait that goes wrong, and numbers their steps.
+//! Tells a run in episodes, one for each tenure or wait that goes wrong.
 //!
 //! The worst episode is the [chain](ChainBuilder::chain) that explains the headline. Another one is
 //! told only if it has a fault of its own. Without one, it merely repeats what a setting or an
 //! earlier fault has already been shown to cause.
 
 mod complications;
-mod influence;
+mod numbering;
+mod rerun;
 mod restart;
-
-use std::ptr;
+mod rivals;
 
 use locksim_model::activity::Activity;
 use locksim_model::causes::{ActivitySpan, FaultId, ObservedFault};
 use locksim_model::{ClientId, Interval, Time};
 
-pub(super) use self::influence::Influence;
+pub use self::numbering::{NumberedStep, StepContent};
+pub(super) use self::rerun::Influence;
 use super::chain::{Chain, ChainBuilder};
 use super::step::{
     Ending, FaultRole, LockEnd, LockHazard, Progress, Rival, RivalAction, Step, StepKind,
@@ -33,28 +34,7 @@ pub struct Episodes {
     pub others: Vec<Chain>,
 }
 
-/// One step as a reader sees it, with a number and a marker.
-#[derive(Clone, PartialEq, Debug)]
-pub struct NumberedStep<'a> {
-    /// The index in the trace of the event that has the marker.
-    pub event: usize,
-    /// What the step says.
-    pub content: StepContent<'a>,
-}
-
-/// What a numbered step says.
-#[derive(Clone, PartialEq, Debug)]
-pub enum StepContent<'a> {
-    /// These parts of one episode, in the order of their events.
-    Parts(&'a Chain, Vec<&'a Step>),
-    /// The faults of the episodes for which no step is left.
-    Rest(Vec<ObservedFault>),
-}
-
 impl Episodes {
-    /// The largest number of steps of a run.
-    pub const MAX_STEPS: usize = 8;
-
     pub(super) fn of_built_in(builder: &ChainBuilder) -> Episodes {
         let mut worst = builder.chain();
         if !builder.is_stall(&worst) {
@@ -81,11 +61,12 @@ impl Episodes {
 
     pub(super) fn of_custom(builder: &ChainBuilder) -> Episodes {
         let mut episodes = Episodes { worst: builder.chain(), others: Vec::new() };
-        if !builder.is_stall(&episodes.worst) {
+        let run = builder.run;
+        let ends_later = episodes.worst.tenure.is_some_and(|index| run.has_gone_wrong(index));
+        if !(builder.is_stall(&episodes.worst) && ends_later) {
             builder.add_complications(&mut episodes.worst);
         }
 
-        let run = builder.run;
         for index in 0..run.tenures.len() {
             if episodes.unclaimed_faults(run).any(|fault| is_near_tenure(run, fault, index))
                 && (run.has_gone_wrong(index) || builder.holder(index).survives_by_luck())
@@ -111,6 +92,7 @@ impl Episodes {
         episodes.shorten_late_restart(run);
         episodes.introduce_faults_once();
         episodes.add_remaining_faults(builder);
+        episodes.keep_takeovers_in_order(run);
         episodes
     }
 
@@ -224,12 +206,8 @@ impl Episodes {
             for Step { event, kind } in &mut chain.steps {
                 if let StepKind::Rival(rival, Rival::Takeover(takeover)) = kind
                     && matches!(takeover.action, RivalAction::Follows | RivalAction::Writes)
-                    && let Some(index) = run
-                        .tenures
-                        .iter()
-                        .rposition(|tenure| tenure.client == *rival && tenure.event <= *event)
+                    && let Some((index, acquired)) = last_acquisition(run, *rival, *event)
                     && told.contains(&Some(index))
-                    && let Some(acquired) = run.acquired_event(&run.tenures[index])
                 {
                     *event = acquired;
                     takeover.action = RivalAction::Nothing;
@@ -264,6 +242,23 @@ impl Episodes {
         }
     }
 
+    /// Moves a takeover from the successor's first write back to its acquisition, if something else is
+    /// told in between.
+    fn keep_takeovers_in_order(&mut self, run: &Run) {
+        let told = Vec::from_iter(self.iter().flat_map(Chain::parts).map(|part| part.event));
+        for chain in std::iter::once(&mut self.worst).chain(&mut self.others) {
+            for Step { event, kind } in &mut chain.steps {
+                if let StepKind::Rival(rival, Rival::Takeover(_)) = *kind
+                    && let Some((_, acquired)) = last_acquisition(run, rival, *event)
+                    && told.iter().any(|other| (acquired + 1..*event).contains(other))
+                {
+                    *event = acquired;
+                }
+            }
+            chain.steps.compact_sort_by_key(|step| step.event);
+        }
+    }
+
     /// Removes each step of the worst episode that only introduces a fault which another has told by then.
     fn introduce_faults_once(&mut self) {
         let is_repeat = |step: &Step| match step.kind {
@@ -287,53 +282,13 @@ impl Episodes {
             restart::shorten(&mut self.worst, run);
         }
     }
-
-    /// Returns at most [`Episodes::MAX_STEPS`] steps, in the order of their events.
-    pub fn numbered_steps(&self) -> Vec<NumberedStep<'_>> {
-        let mut steps = detailed_steps(&self.worst);
-        let room = Episodes::MAX_STEPS - steps.len();
-        let told = if self.others.len() > room { room - 1 } else { self.others.len() };
-        let (told, rest) = self.others.split_at(told);
-
-        steps.extend(told.iter().map(|chain| NumberedStep {
-            event: chain.first_event(),
-            content: StepContent::Parts(chain, chain.parts()),
-        }));
-        steps.compact_sort_by_key(|step| step.event);
-        if let Some((last, previous)) = rest.last().zip(steps.last()) {
-            let faults = rest.iter().flat_map(Chain::faults).collect();
-            let event = last.first_event().max(previous.event);
-            steps.push(NumberedStep { event, content: StepContent::Rest(faults) });
-        }
-        steps
-    }
 }
 
-/// Returns up to [`Chain::MAX_STEPS`] steps for an episode. A complication for which there is no
-/// room joins the fault before it, or else the step after it.
-fn detailed_steps(chain: &Chain) -> Vec<NumberedStep<'_>> {
-    let parts = chain.parts();
-    let is_told_with_exit = |exit: &&Step, part: &&Step| {
-        exit.event == part.event && matches!(part.kind, StepKind::Restart(..))
-    };
-    let mut groups: Vec<Vec<&Step>> = parts.chunk_by(is_told_with_exit).map(Vec::from).collect();
-    let is_complication =
-        |part: &&Step| chain.complications.iter().any(|other| ptr::eq(other, *part));
-    while groups.len() > Chain::MAX_STEPS
-        && let Some(index) = groups.iter().position(|group| group.iter().all(is_complication))
-    {
-        let follows_fault =
-            index > 0 && groups[index - 1].iter().all(|part| part.fault().is_some());
-        let first = if follows_fault || index + 1 == groups.len() { index - 1 } else { index };
-        let second = groups.remove(first + 1);
-        groups[first].extend(second);
-    }
-
-    let steps = groups.into_iter().map(|parts| {
-        let main = parts.iter().copied().find(|part| !is_complication(part)).unwrap_or(parts[0]);
-        NumberedStep { event: main.event, content: StepContent::Parts(chain, parts) }
-    });
-    steps.collect()
+/// Returns the index of the last tenure of `client` up to `event`, and the event in which it learns of that.
+fn last_acquisition(run: &Run, client: ClientId, event: usize) -> Option<(usize, usize)> {
+    let mut tenures = run.tenures.iter();
+    let index = tenures.rposition(|tenure| tenure.client == client && tenure.event <= event)?;
+    Some((index, run.acquired_event(&run.tenures[index])?))
 }
 
 /// Returns whether `fault` can belong to the tenure at `index`. This spares building a chain for each

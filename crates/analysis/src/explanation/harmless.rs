@@ -6,6 +6,7 @@ use locksim_model::{ClientId, Fault, FaultKind, OutcomeClass, Start, Target};
 
 use super::chain::ChainBuilder;
 use super::episode::{Episodes, Influence};
+use super::headline::Headline;
 use super::holder::{Holder, affects};
 use super::step::Protection;
 use crate::diagnosis::Cause;
@@ -49,6 +50,10 @@ pub enum HarmlessReason {
     DelaysWaiter(ClientId),
     /// It hits this client, which does not hold the lock.
     NotHolder(ClientId),
+    /// It hits a new process of this client, whose earlier process still holds the lock.
+    OldProcess(ClientId),
+    /// It hits this holder after it has stopped working.
+    AlreadyStopped(ClientId),
     /// No client that it affects is using the lock.
     NoHolder,
     /// This holder loses its lock meanwhile, but the fault blocks none of its renewals.
@@ -60,15 +65,19 @@ pub enum HarmlessReason {
 impl ChainBuilder<'_> {
     /// Returns the faults of a custom run that no episode names: those that take effect, in order, and
     /// then the rest.
-    pub(super) fn harmless_custom_faults(&self, episodes: &Episodes) -> Vec<HarmlessFault> {
+    pub(super) fn harmless_custom_faults(
+        &self,
+        episodes: &Episodes,
+        headline: &Headline,
+    ) -> Vec<HarmlessFault> {
         let classify = |fault: &ObservedFault| match self.influence(fault, episodes) {
-            Influence::None => HarmlessFault::Survived(*fault, self.reason(fault)),
-            Influence::Timing | Influence::Downtime | Influence::Direct(_) => {
-                HarmlessFault::Shifts(*fault, self.reason(fault))
+            Influence::None if !self.changes_duration(fault, headline) => {
+                HarmlessFault::Survived(*fault, self.reason(fault))
             }
+            _ => HarmlessFault::Shifts(*fault, self.reason(fault)),
         };
         let active = episodes.unexplained_faults(self.run).map(classify);
-        let inactive = self.inactive_faults().into_iter().map(|fault| self.inactive(fault));
+        let inactive = self.run.inactive_faults().into_iter().map(|fault| self.inactive(fault));
         active.chain(inactive).collect()
     }
 
@@ -85,23 +94,12 @@ impl ChainBuilder<'_> {
         {
             faults.push(HarmlessFault::Survived(*last, reason));
         }
-        for fault in self.inactive_faults() {
+        for fault in self.run.inactive_faults() {
             if self.diagnosis.causes().contains(&Cause::Fault(fault)) {
                 faults.push(self.inactive(fault));
             }
         }
         faults
-    }
-
-    /// Returns the faults that never take effect.
-    fn inactive_faults(&self) -> Vec<Fault> {
-        let mut inactive = self.run.setup().faults.to_vec();
-        for observed in self.faults {
-            if let Some(index) = inactive.iter().position(|fault| *fault == observed.fault) {
-                inactive.remove(index);
-            }
-        }
-        inactive
     }
 
     fn inactive(&self, fault: Fault) -> HarmlessFault {
@@ -189,7 +187,9 @@ fn held_up_release(run: &Run, observed: &ObservedFault) -> Option<ClientId> {
         (streak.fault, streak.header.topic) == (observed.id, MessageTopic::Release)
     })?;
     let tenure = run.tenure_at(release.last)?;
+    let is_reused = |at| (release.last..tenure.span.to).contains(&at);
     let is_released = tenure.client == release.header.client
+        && !run.attempts().filter_map(|attempt| attempt.acquired_at).any(is_reused)
         && tenure.end_reason == Some(LockEndReason::Released);
     if is_released && observed.blocks_messages() { Some(tenure.client) } else { None }
 }
@@ -205,6 +205,7 @@ fn masking_fault<'a>(holder: &Holder<'a>, observed: &ObservedFault) -> Option<&'
     let has_lapsed = holder.attempt.lease_expired_at.is_some() || holder.attempt.aborted.is_some();
     let is_masked = observed.blocks_messages()
         && other.fault != observed.id
+        && observed.span.to.min(holder.tenure.span.to) <= causes[other.fault].span.to
         && has_lapsed
         && holder.run.setup().profile().has_lease();
     if is_masked { Some(&causes[other.fault]) } else { None }
@@ -273,12 +274,22 @@ fn reason_without_holder(run: &Run, observed: &ObservedFault) -> HarmlessReason 
     let (Target::Client(client) | Target::Connection(client, _)) = observed.fault.target else {
         return HarmlessReason::NoHolder;
     };
-    if !run.holds_lock(client, observed.span.from) {
+    if run.tenure_at(observed.span.from).is_none_or(|tenure| tenure.client != client) {
         return HarmlessReason::NotHolder(client);
     }
-    let mut writes = run.writes_of(run.attempt_at(client, observed.span.from));
-    if !run.workload().is_leader() && writes.any(|write| write.event < observed.event) {
+    if !run.holds_lock(client, observed.span.from) {
+        return HarmlessReason::OldProcess(client);
+    }
+    let attempt = run.attempt_at(client, observed.span.from);
+    if !run.workload().is_leader()
+        && run.writes_of(attempt).any(|write| write.event < observed.event)
+    {
         return HarmlessReason::AlreadyWritten(client);
+    }
+    if run.presumed_holders(observed.span.from).all(|holder| holder != client)
+        && run.attempts().any(|own| own.id == client && own.hold_ended_at <= observed.span.from)
+    {
+        return HarmlessReason::AlreadyStopped(client);
     }
     HarmlessReason::NoHolder
 }

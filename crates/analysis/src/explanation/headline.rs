@@ -17,6 +17,8 @@ use crate::sort::CompactSort as _;
 pub enum Headline {
     /// The writes of these clients are lost.
     LostUpdate(Vec<ClientId>),
+    /// Each of these leaders loses a write to another of them.
+    MutualOverwrites(Vec<ClientId>),
     /// The writes of these clients are overwritten, but the file ends with every line.
     Overwritten(Vec<ClientId>),
     /// An email is delivered this many times.
@@ -147,12 +149,10 @@ impl Headline {
             | Headline::LeaderChanges(_)
             | Headline::Stepdown { .. }
             | Headline::NoProgress(_) => {
-                let mut gaps = run.gaps_in_work();
-                let has_election = |gap: &Interval| ends_with_election(run, *gap);
-                if matches!(self, Headline::NoProgress(_)) && !gaps.iter().all(has_election) {
+                let gaps = leaderless_gaps(run);
+                if matches!(self, Headline::NoProgress(_)) && gaps != run.gaps_in_work() {
                     return Headline::NoProgress(IntervalSummary::of(&run.gaps_in_progress()));
                 }
-                gaps.retain(has_election);
                 let min_count = if matches!(self, Headline::Stepdown { .. }) { 2 } else { 1 };
                 if gaps.len() < min_count {
                     self
@@ -166,6 +166,22 @@ impl Headline {
             }
             headline => headline,
         }
+    }
+
+    /// Returns the duration that a headline of this kind would state for `run`, if it states one that does
+    /// not depend on when the simulation stops.
+    pub(super) fn measure(&self, run: &Run) -> Option<Duration> {
+        let spans = match self {
+            Headline::NoLeader(_) => leaderless_gaps(run),
+            Headline::NoProgress(_) => run.gaps_in_progress(),
+            Headline::WorkOverlap(_) | Headline::WorkOverlaps(_)
+                if !run.setup().has_unaware_leaders() =>
+            {
+                run.work_overlaps.iter().map(|overlap| overlap.span).collect()
+            }
+            _ => return None,
+        };
+        Some(IntervalSummary::of(&spans).total)
     }
 
     pub(super) fn of_overlaps(run: &Run) -> Headline {
@@ -244,6 +260,9 @@ impl Headline {
         match violation.property {
             Property::LostUpdate => match run.lost_writes(NEVER) {
                 lost if lost.is_empty() => Headline::Overwritten(clients),
+                lost if run.workload().is_leader() && overwrite_each_other(run, &lost) => {
+                    Headline::MutualOverwrites(lost)
+                }
                 lost => Headline::LostUpdate(lost),
             },
             Property::Duplicate => {
@@ -269,10 +288,12 @@ impl Headline {
             Property::MissedJob => Headline::of_missed_jobs(run),
             Property::Stepdown => {
                 let has_fault = |client: &ClientId, kinds: &[FaultKind]| {
-                    episodes.faults().any(|ObservedFault { fault, .. }| {
+                    let last = run.early_stepdowns().filter(|leader| leader.id == *client).last();
+                    episodes.faults().any(|ObservedFault { fault, span, .. }| {
                         fault.target.client() == Some(*client)
                             && fault.target.server().is_none()
                             && kinds.contains(&fault.kind)
+                            && last.is_none_or(|leader| span.from <= leader.hold_ended_at)
                     })
                 };
                 let is_partitioned = |client| has_fault(client, &[FaultKind::Partition]);
@@ -336,4 +357,19 @@ impl Headline {
             (None, []) => Headline::NothingLost,
         }
     }
+}
+
+/// Returns the gaps in the work of leaders that an election ends.
+fn leaderless_gaps(run: &Run) -> Vec<Interval> {
+    let mut gaps = run.gaps_in_work();
+    gaps.retain(|gap| ends_with_election(run, *gap));
+    gaps
+}
+
+/// Returns whether each of `victims` also overwrites another of them.
+fn overwrite_each_other(run: &Run, victims: &[ClientId]) -> bool {
+    victims.iter().all(|&client| {
+        let writes = run.accepted_writes.iter().filter(|accepted| accepted.write.client == client);
+        writes.flat_map(|accepted| &accepted.overwritten).any(|&victim| victim != client)
+    })
 }

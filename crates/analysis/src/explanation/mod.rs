@@ -90,7 +90,11 @@ impl Account {
         }
         let episodes = Episodes::of_custom(builder);
         let headline = Headline::of_worst(builder, &episodes).with_repeats(builder.run);
-        Account { headline, harmless: builder.harmless_custom_faults(&episodes), episodes }
+        Account {
+            harmless: builder.harmless_custom_faults(&episodes, &headline),
+            headline,
+            episodes,
+        }
     }
 
     /// Returns the account of a built-in scenario, whose faults are its premise and make a single episode.

@@ -119,11 +119,11 @@ impl Succession<'_> {
         Some(TokenPair { earlier: holder.tenure.token?, later: run.tenures[next.tenure?].token? })
     }
 
-    /// Returns when the next client began to wait, including earlier attempts in which it gave up.
+    /// Returns when the next client began to wait, including earlier attempts in which its process gave up.
     fn waiting_since(&self) -> Option<Time> {
         let Succession { run, next, .. } = *self;
         let earlier = run.attempts().filter(|attempt| {
-            (attempt.id, attempt.period) == (next.id, next.period)
+            (attempt.process(), attempt.period) == (next.process(), next.period)
                 && attempt.started_at <= next.started_at
         });
         let attempts: Vec<&ClientAttempt> = earlier.collect();

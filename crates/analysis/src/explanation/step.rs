@@ -110,6 +110,8 @@ pub enum FaultRole {
     EndsJob,
     /// It keeps the next holder waiting.
     DelaysHandover,
+    /// It makes the service unavailable during the handover, which would take as long without it.
+    SurroundsHandover,
     /// It keeps this waiter from the lock.
     BlocksWaiter(ClientId),
     /// It keeps its client from running this job.
@@ -283,6 +285,8 @@ pub enum ExpiryCause {
     StillDisconnected(DisconnectionCause),
     /// The holder's library has given up on the lock, and no longer renews it.
     GivenUp,
+    /// The holder's library no longer renews the lock, because it has expired by a clock that was set ahead.
+    OwnClock,
     /// The holder's library has replaced its session, and the lock belongs to the old one.
     ReplacedSession,
     /// No renewal fails, but the next one comes too late.
@@ -717,12 +721,18 @@ impl Step {
 
     /// Returns whether the step names a fault that only keeps another client from its episode's lock.
     pub(super) fn is_borrowed(&self) -> bool {
-        use FaultRole::{BlocksWaiter, DelaysHandover, MissesJob, ResetsTimer};
+        use FaultRole::{BlocksWaiter, DelaysHandover, MissesJob, ResetsTimer, SurroundsHandover};
         matches!(
             self.kind,
             StepKind::Complication(
                 _,
-                Some(BlocksWaiter(_) | DelaysHandover | MissesJob(_) | ResetsTimer)
+                Some(
+                    BlocksWaiter(_)
+                        | DelaysHandover
+                        | MissesJob(_)
+                        | ResetsTimer
+                        | SurroundsHandover
+                )
             )
         )
     }

@@ -6,7 +6,7 @@ use locksim_model::causes::{
 };
 use locksim_model::event::{DisconnectionCause, LockEndReason, MessageTopic, Period};
 use locksim_model::fact::{AbandonReason, LeaseOrigin, MessageFate};
-use locksim_model::{ClientId, Duration, EventKind, Interval, Route, Time};
+use locksim_model::{ClientId, Duration, EventKind, Fault, Interval, Route, Time};
 use locksim_params::Scenario;
 
 use super::types::{
@@ -29,6 +29,17 @@ impl Run {
     /// Returns whether more than one of the [chosen faults](Self::chosen_faults) takes effect.
     pub fn has_several_faults(&self) -> bool {
         self.chosen_faults().count() > 1
+    }
+
+    /// Returns the faults that never take effect.
+    pub(crate) fn inactive_faults(&self) -> Vec<Fault> {
+        let mut inactive = self.setup().faults.to_vec();
+        for observed in &self.trace.causes.faults {
+            if let Some(index) = inactive.iter().position(|fault| *fault == observed.fault) {
+                inactive.remove(index);
+            }
+        }
+        inactive
     }
 
     /// Returns whether the tenure at `index` costs its holder the lock or its work, or lets a write

@@ -1,7 +1,7 @@
 //! Classifies what a lock holder is doing, and why it continues after losing the lock.
 
 use locksim_model::causes::SentWrite;
-use locksim_model::event::{LockEndReason, MessageTopic, Period};
+use locksim_model::event::{AbortReason, LockEndReason, MessageTopic, Period};
 use locksim_model::{ClientId, Duration, Event, EventKind, FaultKind, Time};
 
 use super::Run;
@@ -76,6 +76,15 @@ impl Run {
     /// Returns whether any client aborts its work or steps down after it has acquired the lock.
     pub(crate) fn has_aborting_holder(&self) -> bool {
         self.attempts().any(|attempt| attempt.acquired_at.and(attempt.aborted).is_some())
+    }
+
+    /// Iterates over the attempts in which a leader steps down while it still holds the lock.
+    pub(crate) fn early_stepdowns(&self) -> impl Iterator<Item = &ClientAttempt> {
+        self.attempts().filter(|attempt| {
+            attempt.aborted.is_some_and(|(at, reason)| {
+                reason == AbortReason::SteppedDown && self.holds_lock(attempt.id, at)
+            })
+        })
     }
 
     /// Returns a client's main activity while it holds the lock.

@@ -53,6 +53,7 @@ const WRITTEN: &[&str] = &[
     "service=redis&scenario=custom&work=3&faults=jump:redis1:1:1",
     "service=shedlock&db-time=on&scenario=custom&work=3&faults=jump:A:1:20",
     "service=shedlock&scenario=custom&work=3&faults=jump:B:4:9",
+    "service=shedlock&workload=leader&scenario=custom&work=3&faults=jump:A:5.8:8",
     "service=shedlock&scenario=custom&work=3&starts=0,4&faults=jump:B:1:9",
     "service=redlock&scenario=custom&work=3&faults=crash:redis1:1:0.1",
     "service=redlock&scenario=failover&restart=delayed",
@@ -311,6 +312,7 @@ claims! {
         with(|params| params.connection = params.tuned_connection(), keeps_lock_longer),
     ],
     S::LockEnd(_, Expired { cause: GivenUp | ReplacedSession, .. }) => [with(no_faults, is_kept)],
+    S::LockEnd(_, Expired { cause: OwnClock, .. }) => [with(no_faults, is_kept)],
     S::LockEnd(_, Expired { cause: SlowRenewal, .. }) => [
         longer_lease(),
         with(|params| params.interval = Some(seconds(1)), keeps_lock_longer),

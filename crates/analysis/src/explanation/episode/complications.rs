@@ -1,12 +1,10 @@
 //! Finds the faults that belong to an episode, by what [`Trace::causes`](locksim_model::Trace::causes)
 //! records: that they stop a client, block a message or end the lock.
 
-use locksim_model::activity::{Activity, Blocker};
+use locksim_model::activity::Activity;
 use locksim_model::causes::{FaultId, LeasePeriod, ObservedFault};
 use locksim_model::event::{LockEndReason, MessageTopic};
-use locksim_model::{
-    ClientId, Duration, EventKind, FaultKind, Interval, RenewalPolicy, Target, Time,
-};
+use locksim_model::{EventKind, FaultKind, RenewalPolicy, Target, Time};
 
 use super::restart;
 use crate::assumption::hides_server;
@@ -14,16 +12,14 @@ use crate::explanation::chain::{Chain, ChainBuilder};
 use crate::explanation::downtime::MIN_REPORTED_DELAY;
 use crate::explanation::ending;
 use crate::explanation::holder::Holder;
-use crate::explanation::step::{
-    Ending, ExpiryCause, FaultRole, LockEnd, NodeFailureTiming, ReleaseRetries, Rival, SkipCause,
-    StepKind,
-};
+use crate::explanation::step::{Ending, FaultRole, ReleaseRetries, StepKind};
 use crate::run::{AcceptedWrite, NEVER, Run};
 
 /// The faults of an episode, each with its role unless that is obvious.
-struct EpisodeFaults<'a> {
-    run: &'a Run,
-    list: Vec<(FaultId, Option<FaultRole>)>,
+pub(super) struct EpisodeFaults<'a> {
+    pub run: &'a Run,
+    /// The first entry of a fault whose role a rerun confirms is the one that counts.
+    pub list: Vec<(FaultId, Option<FaultRole>)>,
 }
 
 impl ChainBuilder<'_> {
@@ -65,6 +61,10 @@ impl ChainBuilder<'_> {
             let Some(fault) = self.run.chosen_faults().find(|fault| fault.id == id) else {
                 continue;
             };
+            if role.zip(chain.tenure).is_some_and(|(role, index)| !self.confirms(id, role, index)) {
+                continue;
+            }
+
             let is_stated = hides_server(&fault.fault)
                 && chain.states_hidden_servers()
                 && chain.tenure.is_some_and(|index| fault.event < run.tenures[index].event);
@@ -81,7 +81,7 @@ impl ChainBuilder<'_> {
 }
 
 /// Returns whether `fault` is an outage or starts an election.
-fn stops_service(run: &Run, fault: &ObservedFault) -> bool {
+pub(super) fn stops_service(run: &Run, fault: &ObservedFault) -> bool {
     fault.is_outage() || run.trace.events[fault.event].kind == EventKind::LeaderLost
 }
 
@@ -145,6 +145,7 @@ impl EpisodeFaults<'_> {
                     fault.id == last || has_sessions && is_earlier && stops_service(self.run, fault)
                 });
                 self.list.extend(restarts.map(|fault| (fault.id, Some(FaultRole::ProlongsLock))));
+                self.list.push((last, None));
             }
             self.list
                 .extend(end.fault.map(|fault| (fault.id(), Some(FaultRole::EndsLock(client)))));
@@ -323,142 +324,6 @@ impl EpisodeFaults<'_> {
             if !is_in_time {
                 self.list.extend(write.fault.or(write.blocked_by).map(|id| (id, None)));
             }
-        }
-    }
-
-    /// Adds the faults on which a step relies that is about another client than the holder of `tenure`.
-    fn add_step_faults(&mut self, event: usize, kind: &StepKind, tenure: Option<usize>) {
-        let run = self.run;
-        let at = run.trace.events[event].at;
-        let ended_at = tenure.map_or(Time::ZERO, |index| run.tenures[index].span.to);
-        match *kind {
-            StepKind::Rival(client, Rival::Takeover(_) | Rival::LeadsAgain { .. }) => {
-                let to = run.attempt_at(client, at).acquired_at.unwrap_or(at);
-                if let Some(index) = tenure {
-                    self.add_timer_resets(client, index, to);
-                }
-                let outage = tenure.and_then(|index| run.tenures[index].end?.outage);
-                let from = outage.map_or(ended_at, |id| run.trace.causes[id].span.from);
-                let waits = run
-                    .trace
-                    .causes
-                    .activities_in(client, Interval { from: from.min(ended_at), to });
-                let is_released =
-                    |index: usize| run.tenures[index].end_reason == Some(LockEndReason::Released);
-                let lock_delay = match tenure {
-                    Some(index) if !is_released(index) => run.setup().profile().lock_delay(),
-                    Some(_) | None => Duration::ZERO,
-                };
-                // A fault that ends within a lock-delay or an outage keeps nobody waiting.
-                let is_masked = |id: FaultId| {
-                    let own = run.trace.causes[id].span;
-                    let mut outages = run.trace.causes.effects().filter(|other| other.is_outage());
-                    (ended_at..ended_at + lock_delay).contains(&own.to)
-                        || outages.any(|outage| outage.id != id && outage.span.contains(own.to))
-                };
-                let waits = waits.filter(|activity| !activity.fault.is_some_and(is_masked));
-                self.list.extend(waits.filter_map(|activity| {
-                    // A client that is paused outside a wait has not asked for the lock yet.
-                    let is_waiting = activity.activity != Activity::Paused;
-                    Some((
-                        activity.fault?,
-                        if is_waiting { Some(FaultRole::DelaysHandover) } else { None },
-                    ))
-                }));
-            }
-            // The step says that the lease expires during the outage.
-            StepKind::LockEnd(_, LockEnd::Expired { cause: ExpiryCause::ReleaseLost(_), .. }) => {
-                let outage = tenure.and_then(|index| run.tenures[index].end?.outage);
-                self.list.extend(outage.map(|id| (id, None)));
-            }
-            StepKind::LockEnd(_, LockEnd::NodeFailed(NodeFailureTiming::AfterOutage)) => {
-                let outages = (run.trace.causes.effects())
-                    .filter(|fault| fault.span.to == ended_at && stops_service(run, fault));
-                self.list.extend(outages.map(|outage| (outage.id, None)));
-            }
-            StepKind::Rival(_, Rival::Skips { period, .. }) | StepKind::JobMissed(period) => {
-                let job = run.jobs.iter().find(|job| job.period == period && job.is_missed);
-                if let Some(job) = job
-                    && !run.is_job_started(period)
-                {
-                    // The span includes the instant at which the last timer fires.
-                    let last_timer = job.due + run.setup().last_start().since(Time::ZERO);
-                    let to = at.max(last_timer + Duration::from_micros(1));
-                    // A client that is stopped would have fared no better than one that asks in vain.
-                    let is_futile = matches!(
-                        kind,
-                        StepKind::Rival(
-                            _,
-                            Rival::Skips { blocker: Some(SkipCause::Denied(_)), .. }
-                        )
-                    ) || (run.trace.causes.effects())
-                        .any(|fault| fault.is_outage() && fault.span.contains(job.due));
-                    for client in run.setup().client_ids() {
-                        let span = Interval { from: job.due, to };
-                        if !is_futile {
-                            let stops =
-                                run.trace.causes.activities_in(client, span).filter(|activity| {
-                                    matches!(activity.activity, Activity::Dead | Activity::Paused)
-                                });
-                            let role = Some(FaultRole::MissesJob(period));
-                            self.list
-                                .extend(stops.filter_map(|activity| Some((activity.fault?, role))));
-                        }
-                        self.add_obstacles(client, span);
-                    }
-                }
-            }
-            StepKind::Rival(_, Rival::AwaitsRelease { .. } | Rival::UnusedGrant { .. }) => {}
-            StepKind::Rival(client, _) => {
-                let attempt = run.attempt_of(event);
-                let to = attempt.aborted.map_or(NEVER, |(at, _)| at);
-                self.add_obstacles(client, Interval { from: attempt.started_at, to });
-            }
-            // A successor that is held up between its read and its write lets the late write in.
-            StepKind::Ending(client, Ending::Overwrite { .. } | Ending::Rejection(..))
-                if let Some(write) = run.trace.causes.write_at(event)
-                    && let writer = run.attempt_of(write.event)
-                    && writer.tenure != tenure =>
-            {
-                let late = run.accepted_writes.iter().rfind(|late| late.event < event);
-                let to = late.map_or(at, |late| late.at);
-                let span = Interval { from: writer.acquired_at.unwrap_or(at), to };
-                let stalls = run.trace.causes.activities_in(client, span);
-                let delay = if run.trace.events[write.event].at <= to { write.fault } else { None };
-                let faults = stalls.filter_map(|activity| activity.fault).chain(delay);
-                self.list.extend(faults.map(|id| (id, None)));
-            }
-            _ => {}
-        }
-    }
-
-    /// Adds the restarts of a `waiter` that times the lease of the tenure at `index` itself, from when
-    /// that is no longer renewed until the waiter acquires the lock `at`.
-    fn add_timer_resets(&mut self, waiter: ClientId, index: usize, at: Time) {
-        let run = self.run;
-        let Some(period) = run.tenures[index].end.and_then(|end| end.period) else { return };
-        let restarts = run.trace.causes.effects().filter(|observed| {
-            observed.fault.restarts_client()
-                && observed.fault.target.client() == Some(waiter)
-                && (period.lease.from..at).contains(&observed.span.to)
-        });
-        if run.setup().profile().is_timed_by_waiters()
-            && run.tenures[index].end_reason == Some(LockEndReason::Expired)
-        {
-            self.list.extend(restarts.map(|restart| (restart.id, Some(FaultRole::ResetsTimer))));
-        }
-    }
-
-    /// Adds the faults that keep `client` from the lock during `span`.
-    fn add_obstacles(&mut self, client: ClientId, span: Interval) {
-        for activity in self.run.trace.causes.activities_in(client, span) {
-            let role = match activity.activity {
-                Activity::Waiting(Blocker::Outage | Blocker::OwnFault) => {
-                    Some(FaultRole::BlocksWaiter(client))
-                }
-                _ => None,
-            };
-            self.list.extend(activity.fault.map(|id| (id, role)));
         }
     }
 }

@@ -133,6 +133,7 @@ impl Holder<'_> {
         let stopped_at = self.attempt.hold_ended_at;
         let has_stopped = stopped_at <= self.tenure.span.to
             && (period.restarted_by.is_some()
+                || stopped_at <= period.lease.from
                 || !run.is_local_lease_expired(self.client, stopped_at));
         let gives_up = |event: &Event| {
             event.client() == Some(self.client)
@@ -172,6 +173,9 @@ impl Holder<'_> {
                 };
                 (Some(self.disruption(fault, self.stops_renewals(fault))), cause)
             }
+            None if has_given_up && let Some(jump) = self.own_clock_jump() => {
+                (self.caused_by(Some(jump)), ExpiryCause::OwnClock)
+            }
             None if has_given_up => (
                 self.caused_by(self.obstacle(MessageTopic::Renewal, self.tenure.span.from)),
                 ExpiryCause::GivenUp,
@@ -181,6 +185,15 @@ impl Holder<'_> {
 
         let timer = self.expiry_timer(cause, end, period);
         self.ended(disruption, LockEnd::Expired { cause, timer })
+    }
+
+    /// Returns the jump of the holder's own clock during its tenure, if its lease is timed by that clock.
+    fn own_clock_jump(&self) -> Option<&ObservedFault> {
+        let jump = self.faults.iter().find(|ObservedFault { fault, span, .. }| {
+            (fault.kind, fault.target) == (FaultKind::ClockJump, Target::Client(self.client))
+                && self.tenure.span.contains(span.from)
+        });
+        if self.run.setup().profile().uses_client_clocks() { jump } else { None }
     }
 
     /// Describes the timer that expires the lock: who runs it, what has restarted it, and when it fires.
@@ -340,7 +353,9 @@ impl Holder<'_> {
         let lasts_whole_lease = span.duration() >= self.run.setup().granted_lease();
         let continues = |other: &&ObservedFault| {
             let is_total = other.blocks_messages() && other.fault.target.server().is_none();
-            is_total && other.span.contains(span.to) && other.span.contains(period.until)
+            let is_silencing =
+                other.fault.kind == FaultKind::Pause || is_total && other.span.contains(span.to);
+            is_silencing && other.span.contains(period.until)
         };
         let disconnection = self.run.disconnection_at(self.client, period.until);
         if let Some(cause) = disconnection {

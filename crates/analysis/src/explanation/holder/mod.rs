@@ -302,7 +302,8 @@ impl<'a> Holder<'a> {
     fn with_lease_left(&self, mut step: Step, expiry: Time) -> Step {
         if let StepKind::Disruption(_, LockHazard::Fault { fault, lease_left, .. }) = &mut step.kind
             && fault.span.duration() < self.run.setup().granted_lease()
-            && fault.span.contains(expiry)
+            && fault.span.from < expiry
+            && expiry < fault.span.to
         {
             *lease_left = Some(expiry.since(fault.span.from));
         }

@@ -134,8 +134,15 @@ impl Holder<'_> {
                 || self.overdue_write().is_some()
                 || !self.is_renewed_in_time(run.trace.events[*expiry].at)
         };
-        if let Some(expiry) =
-            own_event(start, |kind| kind == EventKind::LocalLeaseExpired).filter(is_gap)
+        // Another fault can have let the lease expire before a pause.
+        let is_overdue = |pause: &&ObservedFault| {
+            pause.fault.kind == FaultKind::Pause
+                && self.attempt.lease_expired_at.is_some_and(|at| at < pause.span.from)
+                && run.is_local_lease_expired(self.client, pause.span.from)
+        };
+        let expiry = (fault.filter(is_overdue).map(|pause| pause.event))
+            .or_else(|| own_event(start, |kind| kind == EventKind::LocalLeaseExpired));
+        if let Some(expiry) = expiry.filter(is_gap)
             && !self.has_written_before(expiry)
         {
             let at = run.trace.events[expiry].at;

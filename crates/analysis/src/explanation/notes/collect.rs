@@ -400,17 +400,10 @@ impl Notes<'_> {
 
     fn add_downtime(&mut self) {
         let Some(downtime) = self.builder.downtime else { return };
-        let is_told = self
-            .episodes
-            .iter()
-            .any(|chain| chain.tenure == downtime.last_tenure && chain.faults().next().is_some());
-        // A leader that only stalls is still the leader.
-        let is_relevant = if self.run.workload().is_leader() {
-            ends_with_election(self.run, downtime.span)
-                && downtime.span.duration() >= MIN_REPORTED_DELAY
-        } else {
-            is_told
-        };
+        // A leader that only stalls is still the leader. Other clients' waits are in the steps.
+        let is_relevant = self.run.workload().is_leader()
+            && ends_with_election(self.run, downtime.span)
+            && downtime.span.duration() >= MIN_REPORTED_DELAY;
         if !is_relevant && self.run.has_several_faults() {
             return;
         }
@@ -553,14 +546,12 @@ fn unchecked_renewal(run: &Run) -> Option<Note> {
 
 fn stepdown_effect(run: &Run, budget: &StepBudget) -> StepdownEffect {
     // Libraries check their timers about once a second, so allow some slack.
-    let is_late = run.attempts().any(|attempt| {
-        attempt.aborted.is_some_and(|(at, reason)| {
-            let deadline = run.local_deadline(attempt.id, at);
-            // A leader that has already been replaced is no part of the violation.
-            reason == AbortReason::SteppedDown
-                && run.holds_lock(attempt.id, at)
-                && deadline.is_some_and(|end| at.since(end) > Duration::from_secs(2))
-        })
+    let is_late = run.early_stepdowns().any(|leader| {
+        let at = leader.hold_ended_at;
+        // A leader does no harm while it is paused.
+        let resumed_at = leader.pauses.iter().map(|pause| pause.to).filter(|to| *to <= at).max();
+        let due = run.local_deadline(leader.id, at).map(|end| end.max(resumed_at.unwrap_or(end)));
+        due.is_some_and(|due| at.since(due) > Duration::from_secs(2))
     });
     let setup = *run.setup();
     let until =

@@ -78,7 +78,7 @@ impl VerdictWriter<'_> {
             (Unused, ..) => format!("{reason}, which blocks every client until {expires}"),
             (
                 Silenced(_) | Remainder(..) | NoRetry(_) | StillDisconnected(_) | GivenUp
-                | SlowRenewal | WriteInFlight,
+                | OwnClock | SlowRenewal | WriteInFlight,
                 ..,
             ) => format!("{reason}, so {expires}"),
         };
@@ -136,6 +136,9 @@ impl VerdictWriter<'_> {
             GivenUp => {
                 format!("{holder}’s {renewer} has given up on the lock and no longer renews it")
             }
+            OwnClock => format!(
+                "by that clock, the lease is already over. {holder}’s {renewer} therefore stops renewing it"
+            ),
             ReplacedSession => format!(
                 "{holder}’s library has started a new session and renews only that, but the znode belongs to the old one"
             ),

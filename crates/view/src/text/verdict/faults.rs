@@ -29,7 +29,7 @@ impl VerdictWriter<'_> {
             _ => format!("{holder}’s {request}"),
         };
         let effect = match role {
-            None => String::new(),
+            None | Some(FaultRole::SurroundsHandover) => String::new(),
             Some(FaultRole::BlocksRenewal(holder)) => {
                 let has_lease = self.setup.profile().has_lease();
                 let request = if has_lease { "renewal" } else { "check of the lock" };
@@ -57,10 +57,9 @@ impl VerdictWriter<'_> {
             Some(FaultRole::EndsLock(holder)) => format!(", which ends {}", own(holder, "lock")),
             Some(FaultRole::EndsJob) => ", so it never sends its email".into(),
             Some(FaultRole::DelaysHandover) => ", which delays the handover of the lock".into(),
-            Some(FaultRole::BlocksWaiter(waiter)) if self.run.workload().is_scheduled() => {
-                format!(", just when {waiter} asks for the lock")
+            Some(FaultRole::BlocksWaiter(waiter)) => {
+                format!(", which will hold up {}", own(waiter, "request for the lock"))
             }
-            Some(FaultRole::BlocksWaiter(waiter)) => format!(", while {waiter} waits for the lock"),
             Some(FaultRole::MissesJob(job)) => format!(", so it cannot start job {job} in time"),
             Some(FaultRole::StallsHolder) if is_repeat => String::new(),
             Some(FaultRole::StallsHolder) => " while it holds the lock".into(),
@@ -166,7 +165,7 @@ impl VerdictWriter<'_> {
                 (
                     subject,
                     reason
-                        + ". It only shifts the timing, and the run would end differently without that",
+                        + ". It only shifts the timing of later events, on which the outcome depends",
                 )
             }
             HarmlessFault::Inactive(fault, exited) => {
@@ -236,16 +235,22 @@ impl VerdictWriter<'_> {
                 format!("the {} already keeps {holder} from renewing", fault_noun(kind))
             }
             HarmlessReason::DelaysRelease(holder) => {
-                format!("the worst that it does is to hold up {holder}’s release")
+                format!("{holder}’s release still gets through afterward")
             }
             HarmlessReason::RestartsLease(holder) => {
-                format!("that only postpones the expiry of {holder}’s lease")
+                format!("{holder}’s lease is timed anew afterward")
             }
             HarmlessReason::NoTraffic => "that blocks no message".into(),
             HarmlessReason::DelaysWaiter(waiter) => {
                 format!("{waiter} is only waiting for the lock then")
             }
             HarmlessReason::NotHolder(client) => format!("{client} does not hold the lock then"),
+            HarmlessReason::OldProcess(client) => {
+                format!("the lock belongs to an earlier process of {client}")
+            }
+            HarmlessReason::AlreadyStopped(holder) => {
+                format!("{holder} has already stopped working")
+            }
             HarmlessReason::NoHolder => "no holder is affected".into(),
             HarmlessReason::NoBlockedRenewal(holder) => match self.setup.clients[holder].renewal {
                 RenewalPolicy::Never

@@ -37,8 +37,9 @@ impl VerdictWriter<'_> {
                 Some(StepdownEffect::TooLate) => ", and a leader steps down too late",
                 Some(StepdownEffect::PreservedSafety) | None => "",
             },
-            (Some(Tone::Luck), _)
-                if explanation.episodes.iter().any(|chain| chain.has(keeps_lock)) =>
+            (Some(Tone::Luck), headline)
+                if !matches!(headline, LateWrite(_) | LateEmails(_))
+                    && explanation.episodes.iter().any(|chain| chain.has(keeps_lock)) =>
             {
                 ", and the lock survives only by luck"
             }
@@ -64,6 +65,9 @@ impl VerdictWriter<'_> {
                 &UpdatesMissing { missing: missing.clone(), safe: Vec::new() }
             }
             (SavedByLockDelay, Some(Tone::Luck)) => &NothingLost,
+            (Stepdown { clients, .. }, _) if stepdown == Some(StepdownEffect::TooLate) => {
+                return [&clients_do(clients, "step"), " down too late", suffix, "."].concat();
+            }
             // "While healthy" would read as a reproach.
             (Stepdown { clients, condition: LeaderCondition::Healthy }, tone)
                 if tone != Some(Tone::Failure) =>
@@ -116,8 +120,7 @@ impl VerdictWriter<'_> {
     pub(super) fn headline(&self, headline: &Headline) -> String {
         let workload = self.run.workload();
         match headline {
-            // A leader's next write can restore what another has overwritten.
-            Headline::LostUpdate(clients) if workload.is_leader() && clients.len() > 1 => {
+            Headline::MutualOverwrites(clients) => {
                 format!("Leaders {} overwrite each other", join_clients(clients))
             }
             Headline::LostUpdate(clients) => format!("{} lost", writes_are(clients)),

@@ -190,11 +190,11 @@ impl VerdictWriter<'_> {
     ) -> String {
         let fault = self.observed_fault(observed);
         // A fault since the write was sent has already taken the story past that point.
-        let sent_at = self.run.attempt_at(holder, observed.span.from).write_sent_at;
+        let attempt = self.run.attempt_at(holder, observed.span.from);
         let is_past_write = self.episodes.faults().any(|earlier| {
             earlier.fault.target.client() == Some(holder)
                 && earlier.event < observed.event
-                && sent_at.is_some_and(|at| at <= earlier.span.from)
+                && attempt.write_sent_at.is_some_and(|at| at <= earlier.span.from)
         });
         let is_told = is_past_write && progress == Progress::Wrote;
         let subject = self.holder_that(holder, if is_told { Progress::Started } else { progress });
@@ -207,6 +207,7 @@ impl VerdictWriter<'_> {
         let is_leader = self.run.workload().is_leader();
         let has_work_left = is_leader
             || matches!(progress, Progress::Acquired | Progress::Working | Progress::Started);
+        let is_paused = attempt.pauses.iter().any(|pause| pause.contains(observed.span.from));
 
         match observed.fault.kind {
             _ if progress == Progress::Exited => {
@@ -242,7 +243,7 @@ impl VerdictWriter<'_> {
             }
             FaultKind::Crash => format!("{subject} crashes while it holds the lock"),
             FaultKind::Shutdown => format!("{subject} is shut down"),
-            FaultKind::Partition if stops_renewals && has_work_left => {
+            FaultKind::Partition if stops_renewals && has_work_left && !is_paused => {
                 format!("{fault}. It keeps working, but cannot renew its lease")
             }
             FaultKind::Delay if observed.fault.target.writer().is_some() => format!(

@@ -1,7 +1,9 @@
 //! Tests that the explanation of a played run tells every fault, in order and with true numbers.
 
 use std::cmp::Reverse;
+use std::collections::BTreeSet;
 
+use locksim_analysis::diagnosis::{Cause, rerun_without};
 use locksim_analysis::explanation::{
     Episodes, Explanation, HarmlessFault, LockHazard, Note, StepContent, StepKind,
 };
@@ -10,7 +12,7 @@ use locksim_model::activity::Activity;
 use locksim_model::causes::{FaultId, ObservedFault};
 use locksim_model::event::{LockEndReason, MessageTopic};
 use locksim_model::trace::{Span, SpanKind};
-use locksim_model::{Duration, EventKind, Fault, ServiceKind, Time};
+use locksim_model::{Duration, EventKind, Fault, RunEndReason, ServiceKind, Time, Trace};
 use locksim_test_support::{
     custom_setups, played_setups, query_string, resolve_query, restart_setups, sample, sweep,
 };
@@ -374,6 +376,43 @@ fn each_number_in_a_headline_agrees_with_the_events() {
         repeats += usize::from(true_count > 1);
     }
     assert!(repeats > sweep::min_hits(200), "only {repeats} headlines count repeats");
+}
+
+#[test]
+fn run_without_a_harmless_fault_has_the_same_outcome() {
+    let mut hits = 0;
+    for run in played_runs(2_000) {
+        let explanation = explain(&run);
+        let title = verdict(&run, &explanation).title;
+        for fault in harmless_faults(&explanation) {
+            let HarmlessFault::Survived(observed, _) = fault else { continue };
+            let sharing = run.trace.causes.faults.iter().filter(|other| other.id == observed.id);
+            let causes = Vec::from_iter(sharing.map(|other| Cause::Fault(other.fault)));
+            let setup = rerun_without(&run.resolved, &run.trace, &causes);
+            let rerun = Run::from_trace(&run.resolved, Trace::of(&setup));
+            if [&run, &rerun].iter().any(|run| run.trace.outcome.ending == RunEndReason::Truncated)
+            {
+                continue;
+            }
+
+            let context = format!("{:?} in {}", observed.fault, query_string(run.params()));
+            let [with, without] = [&run, &rerun].map(|run| {
+                let writers = run.accepted_writes.iter().map(|accepted| accepted.write.client);
+                let updates = BTreeSet::from_iter(writers.filter(|_| !run.is_recurring()));
+                let class = run.trace.outcome.class();
+                (class.is_violation().then_some(class), run.trace.outcome.missed, updates)
+            });
+            assert_eq!(with, without, "{context}");
+            if title.starts_with("No leader") && stated_seconds(&title).is_some() {
+                let [with, without] = [&run, &rerun].map(|run| measured(run, &title).1);
+                let difference = with.max(without).zip(with.min(without));
+                let difference = difference.map(|(long, short)| long.saturating_sub(short));
+                assert!(difference < Some(Duration::from_millis(500)), "{context}");
+                hits += 1;
+            }
+        }
+    }
+    assert!(hits > sweep::min_hits(200), "only {hits} harmless faults are beside a downtime");
 }
 
 #[test]

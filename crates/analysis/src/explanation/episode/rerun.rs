@@ -1,0 +1,157 @@
+//! Checks what an explanation says about a fault against the run without it. The records show what a
+//! fault has blocked, but not whether another one would have done the same.
+
+use locksim_model::causes::{FaultId, ObservedFault};
+use locksim_model::event::LockEndReason;
+use locksim_model::{
+    ClientId, Duration, EventKind, FaultKind, Interval, OutcomeClass, Property, Time, Trace,
+};
+
+use super::Episodes;
+use crate::diagnosis::{Cause, hits_other_holders, is_violated, rerun_without};
+use crate::explanation::chain::ChainBuilder;
+use crate::explanation::downtime::{Downtime, MIN_REPORTED_DELAY, ends_with_election};
+use crate::explanation::ending::unguarded_write;
+use crate::explanation::headline::Headline;
+use crate::explanation::step::FaultRole;
+use crate::run::{NEVER, Run};
+
+/// What a rerun shows about a fault that no record ties to an episode.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub(in crate::explanation) enum Influence {
+    /// The run ends in the same way without it.
+    None,
+    /// The run ends differently without it, but only because it shifts other events in time.
+    Timing,
+    /// The run ends in the same way without it, but its candidate takes over much sooner.
+    Downtime,
+    /// The other faults hit the same holders without it, and the run then has this class.
+    Direct(OutcomeClass),
+}
+
+impl ChainBuilder<'_> {
+    /// Returns the run without the faults that share the effect `id`.
+    fn without(&self, id: FaultId) -> &Run {
+        let Run { resolved, trace, .. } = self.run;
+        let index = self.faults.iter().position(|fault| fault.id == id).unwrap_or_default();
+        self.reruns[index].get_or_init(|| {
+            let sharing = self.faults.iter().filter(|fault| fault.id == id);
+            let causes = Vec::from_iter(sharing.map(|observed| Cause::Fault(observed.fault)));
+            let setup = rerun_without(resolved, trace, &causes);
+            Run::from_trace(resolved, Trace::with_budget(&setup, self.budget))
+        })
+    }
+
+    /// Returns whether a fault has `role` for the tenure at `index`. A role that says that something happens
+    /// later needs a rerun in which it happens sooner. Any other role only states a record.
+    pub(super) fn confirms(&self, id: FaultId, role: FaultRole, index: usize) -> bool {
+        let tenure = &self.run.tenures[index];
+        let (moment, least_delay): (fn(&Run, usize) -> Time, _) = match role {
+            FaultRole::ProlongsLock if tenure.span.to != NEVER => (lock_end, MIN_REPORTED_DELAY),
+            FaultRole::DelaysHandover => (next_acquisition, MIN_REPORTED_DELAY),
+            FaultRole::BlocksRelease(_) if tenure.end_reason == Some(LockEndReason::Released) => {
+                (lock_end, Duration::from_micros(1))
+            }
+            _ => return true,
+        };
+        let rerun = self.without(id);
+        rerun.tenures.get(index).is_some_and(|other| other.client == tenure.client)
+            && moment(self.run, index).since(moment(rerun, index)) >= least_delay
+    }
+
+    /// Returns what the run without `fault` shows, which none of `episodes` names.
+    pub(in crate::explanation) fn influence(
+        &self,
+        fault: &ObservedFault,
+        episodes: &Episodes,
+    ) -> Influence {
+        let run = self.run;
+        let rerun = self.without(fault.id);
+        let class = rerun.trace.outcome.class();
+        if class == OutcomeClass::Incomplete {
+            return Influence::None;
+        }
+
+        let told = Vec::from_iter(episodes.faults());
+        if ends_alike(run, rerun) {
+            if self.prolongs_downtime(fault, rerun) && !hits_other_holders(run, &rerun.trace, &told)
+            {
+                return Influence::Downtime;
+            }
+            return if details(run) == details(rerun) {
+                Influence::None
+            } else {
+                Influence::Timing
+            };
+        }
+
+        // Such a fault leaves nothing behind but a delay, if it is over before anything goes wrong.
+        let is_transient =
+            matches!(fault.fault.kind, FaultKind::Pause | FaultKind::Partition | FaultKind::Outage)
+                || run.trace.events[fault.event].kind == EventKind::LeaderLost;
+        let is_early =
+            !told.is_empty() && told.iter().all(|other| fault.span.to <= other.span.from);
+        // A fault that is harmless here may hit a holder in the rerun.
+        let others =
+            Vec::from_iter(run.chosen_faults().filter(|other| other.id != fault.id).copied());
+        if (is_transient && is_early) || hits_other_holders(run, &rerun.trace, &others) {
+            Influence::Timing
+        } else {
+            Influence::Direct(class)
+        }
+    }
+
+    /// Returns whether the duration that `headline` states is noticeably different without `fault`.
+    pub(in crate::explanation) fn changes_duration(
+        &self,
+        fault: &ObservedFault,
+        headline: &Headline,
+    ) -> bool {
+        let measure = |run| headline.measure(run).unwrap_or_default();
+        let [with, without]: [Duration; 2] = [self.run, self.without(fault.id)].map(measure);
+        with.max(without).saturating_sub(with.min(without)) >= MIN_REPORTED_DELAY
+    }
+
+    /// Returns whether `fault` hits a candidate during the longest time without a leader, which is much
+    /// shorter in the `rerun` without it. Removing any fault can change a waiter's backoff a little.
+    fn prolongs_downtime(&self, fault: &ObservedFault, rerun: &Run) -> bool {
+        let client = fault.fault.target.client();
+        self.downtime.is_some_and(|Downtime { span, .. }| {
+            let longest = rerun.gaps_in_work().iter().map(Interval::duration).max();
+            let saved = span.duration().saturating_sub(longest.unwrap_or_default());
+            self.run.workload().is_leader()
+                && ends_with_election(self.run, *span)
+                && client.is_some_and(|client| !self.run.holds_lock(client, fault.span.from))
+                && fault.overlaps(span.from, span.to)
+                && saved >= MIN_REPORTED_DELAY
+                && saved * 4 > span.duration()
+        })
+    }
+}
+
+/// Returns whether two runs have the same violations, miss as many jobs, and make the same updates.
+fn ends_alike(one: &Run, other: &Run) -> bool {
+    let [first, second] = [one, other].map(|run| &run.trace.outcome);
+    let mut clients = one.setup().client_ids();
+    Property::ALL
+        .iter()
+        .all(|&property| is_violated(property, first) == is_violated(property, second))
+        && first.missed == second.missed
+        && (one.is_recurring() || clients.all(|id| one.has_written(id) == other.has_written(id)))
+}
+
+/// Returns what a headline says beyond the violations: whether a write needs luck, and whose are lost.
+fn details(run: &Run) -> (bool, Vec<ClientId>) {
+    let needs_luck = run.trace.outcome.late_accepted > 0 || unguarded_write(run).is_some();
+    (needs_luck, run.lost_writes(NEVER))
+}
+
+fn lock_end(run: &Run, index: usize) -> Time {
+    run.tenures[index].span.to
+}
+
+/// Returns when the first client after the tenure at `index` learns that it holds the lock.
+fn next_acquisition(run: &Run, index: usize) -> Time {
+    let successors = run.attempts().filter(|attempt| attempt.tenure > Some(index));
+    successors.filter_map(|attempt| attempt.acquired_at).min().unwrap_or(NEVER)
+}
