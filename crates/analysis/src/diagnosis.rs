@@ -238,13 +238,18 @@ pub fn shifts_faults(
 ) -> bool {
     timed_faults(run, faults).next().is_some() && {
         let rerun = Trace::with_budget(&rerun_without(&run.resolved, &run.trace, causes), budget);
-        hits_other_holders(run, &rerun, faults)
+        shifted_faults(run, &rerun, faults).next().is_some()
     }
 }
 
-/// Returns what [`shifts_faults`] does, for a `rerun` that is already simulated.
-pub(crate) fn hits_other_holders(run: &Run, rerun: &Trace, faults: &[ObservedFault]) -> bool {
-    timed_faults(run, faults).any(|fault| hit_holder(rerun, fault) != hit_holder(&run.trace, fault))
+/// Iterates over the faults that are [shifted](shifts_faults) in `rerun`.
+pub(crate) fn shifted_faults(
+    run: &Run,
+    rerun: &Trace,
+    faults: &[ObservedFault],
+) -> impl Iterator<Item = Fault> {
+    timed_faults(run, faults)
+        .filter(|&fault| hit_holder(rerun, fault) != hit_holder(&run.trace, fault))
 }
 
 /// Iterates over those of `faults`, and of the faults that never take effect, that start at a fixed time.
@@ -254,7 +259,7 @@ fn timed_faults(run: &Run, faults: &[ObservedFault]) -> impl Iterator<Item = Fau
 }
 
 /// Returns the holder that is at work when `fault` takes effect.
-fn hit_holder(trace: &Trace, fault: Fault) -> Option<ClientId> {
+pub(crate) fn hit_holder(trace: &Trace, fault: Fault) -> Option<ClientId> {
     let observed = trace.causes.faults.iter().find(|observed| observed.fault == fault)?;
     let mut earlier = trace.events[..observed.event].iter().rev();
     let holder = earlier.find_map(|event| match event.kind {

@@ -99,6 +99,7 @@ impl Episodes {
     /// Adds the faults to the worst episode that no episode names, although the outcome depends on them.
     fn add_remaining_faults(&mut self, builder: &ChainBuilder) {
         let run = builder.run;
+        let class = run.trace.outcome.class();
         for fault in run.chosen_faults() {
             if self.names(fault) {
                 continue;
@@ -114,10 +115,11 @@ impl Episodes {
             let role = match builder.influence(fault, self) {
                 Influence::None | Influence::Timing => continue,
                 Influence::Downtime => FaultRole::DelaysHandover,
-                Influence::Direct(class)
-                    if class.is_violation() && class < run.trace.outcome.class() =>
-                {
-                    FaultRole::PreventsWorse
+                Influence::Direct(other) if other.is_violation() && other < class => {
+                    FaultRole::Prevents(other)
+                }
+                Influence::Direct(other) if class.is_violation() && class < other => {
+                    FaultRole::Enables(class)
                 }
                 Influence::Direct(_) => FaultRole::ChangesOutcome,
             };

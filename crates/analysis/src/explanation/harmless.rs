@@ -146,8 +146,8 @@ impl ChainBuilder<'_> {
         {
             return HarmlessReason::Masked(holder.client, other.fault.kind);
         }
-        if let Some(client) = prolonged_holder(run, observed) {
-            return HarmlessReason::RestartsLease(client);
+        if let Some((_, tenure)) = run.prolonged_leases().find(|(id, _)| *id == observed.id) {
+            return HarmlessReason::RestartsLease(tenure.client);
         }
         if blocks_nothing(run, observed) {
             return HarmlessReason::NoTraffic;
@@ -166,18 +166,6 @@ impl ChainBuilder<'_> {
 fn blocks_nothing(run: &Run, observed: &ObservedFault) -> bool {
     observed.blocks_messages()
         && run.trace.causes.failed_messages.iter().all(|streak| streak.fault != observed.id)
-}
-
-/// Returns the holder that keeps its lock beyond a lease, because the service restarts that after `observed`.
-fn prolonged_holder(run: &Run, observed: &ObservedFault) -> Option<ClientId> {
-    let causes = &run.trace.causes;
-    let period = causes.leases.iter().find(|period| {
-        let client = period.lease.client;
-        period.restarted_by == Some(observed.id)
-            && causes.period_at(client, period.until) == Some(period)
-            && run.holds_lock(client, period.until)
-    })?;
-    Some(period.lease.client)
 }
 
 /// Returns the holder whose release a partition or an outage holds up, if it gets through afterward.

@@ -8,7 +8,7 @@ use locksim_model::activity::Blocker;
 use locksim_model::causes::ObservedFault;
 use locksim_model::event::DisconnectionCause;
 use locksim_model::event::{Period, SkipReason, Token};
-use locksim_model::{ClientId, Duration, FaultKind, ServerId, Time};
+use locksim_model::{ClientId, Duration, FaultKind, OutcomeClass, ServerId, Time};
 
 use crate::run::RejectedWrite;
 
@@ -116,8 +116,12 @@ pub enum FaultRole {
     BlocksWaiter(ClientId),
     /// It keeps its client from running this job.
     MissesJob(Period),
-    /// The run has a more severe outcome without it.
-    PreventsWorse,
+    /// The run has this more severe outcome without it.
+    Prevents(OutcomeClass),
+    /// The run has this outcome, and a milder one without it.
+    Enables(OutcomeClass),
+    /// It pauses a client whose job is due.
+    HoldsUpTimer,
     /// The run has another outcome without it, although no record shows why.
     ChangesOutcome,
     /// It stops a holder before its lock ends.

@@ -2,7 +2,7 @@
 
 use locksim_model::activity::{Activity, Blocker};
 use locksim_model::causes::{
-    ActivitySpan, Denial, EndingFault, FailedMessages, ObservedFault, SentWrite,
+    ActivitySpan, Denial, EndingFault, FailedMessages, FaultId, ObservedFault, SentWrite,
 };
 use locksim_model::event::{DisconnectionCause, LockEndReason, MessageTopic, Period};
 use locksim_model::fact::{AbandonReason, LeaseOrigin, MessageFate};
@@ -61,6 +61,22 @@ impl Run {
                 || self.rejected_writes.iter().any(|write| self.is_sent_in(&write.sent, attempt))
                 || (self.writes_of(attempt))
                     .any(|write| !write.has_lock || (!write.has_lease && is_overdue(write.at)))
+        })
+    }
+
+    /// Iterates over the leases that would have expired under their holder if a fault had not restarted
+    /// them, each as that fault and its tenure.
+    pub(crate) fn prolonged_leases(&self) -> impl Iterator<Item = (FaultId, &Tenure)> {
+        let causes = &self.trace.causes;
+        causes.leases.iter().filter_map(|period| {
+            let fault = period.restarted_by?;
+            let client = period.lease.client;
+            let tenure = self.tenure_at(period.until).filter(|tenure| tenure.client == client)?;
+            if causes.period_at(client, period.until) == Some(period) {
+                Some((fault, tenure))
+            } else {
+                None
+            }
         })
     }
 

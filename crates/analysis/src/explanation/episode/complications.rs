@@ -180,19 +180,15 @@ impl EpisodeFaults<'_> {
         }
     }
 
-    /// Adds the fault after which the service restarts a lease that has expired by the holder's clock,
-    /// unless the tenure ends with that lease.
+    /// Adds the faults after which the service restarts a lease that would have expired, unless the tenure
+    /// ends with that lease.
     fn add_lease_restarts(&mut self, holder: &Holder) {
-        let Holder { client, tenure, attempt, .. } = *holder;
-        let Some(expiry) = attempt.lease_expired_at else { return };
-        let overdue = self.run.trace.causes.leases.iter().rfind(|period| {
-            period.lease.client == client
-                && (attempt.started_at..expiry).contains(&period.lease.from)
-        });
-        let last = tenure.end.and_then(|end| end.period);
-        if overdue.copied() != last {
-            let fault = overdue.and_then(|period| period.restarted_by);
-            self.list.extend(fault.map(|id| (id, Some(FaultRole::ProlongsLock))));
+        let last = holder.tenure.end.and_then(|end| end.period?.restarted_by);
+        let is_lost = holder.tenure.end_reason != Some(LockEndReason::Released);
+        for (id, tenure) in self.run.prolonged_leases() {
+            if tenure == holder.tenure && !(is_lost && last == Some(id)) {
+                self.list.push((id, Some(FaultRole::ProlongsLock)));
+            }
         }
     }
 

@@ -4,11 +4,11 @@
 use locksim_model::causes::{FaultId, ObservedFault};
 use locksim_model::event::LockEndReason;
 use locksim_model::{
-    ClientId, Duration, EventKind, FaultKind, Interval, OutcomeClass, Property, Time, Trace,
+    ClientId, Duration, EventKind, Fault, FaultKind, Interval, OutcomeClass, Property, Time, Trace,
 };
 
 use super::Episodes;
-use crate::diagnosis::{Cause, hits_other_holders, is_violated, rerun_without};
+use crate::diagnosis::{Cause, hit_holder, is_violated, rerun_without, shifted_faults};
 use crate::explanation::chain::ChainBuilder;
 use crate::explanation::downtime::{Downtime, MIN_REPORTED_DELAY, ends_with_election};
 use crate::explanation::ending::unguarded_write;
@@ -32,14 +32,18 @@ pub(in crate::explanation) enum Influence {
 impl ChainBuilder<'_> {
     /// Returns the run without the faults that share the effect `id`.
     fn without(&self, id: FaultId) -> &Run {
-        let Run { resolved, trace, .. } = self.run;
         let index = self.faults.iter().position(|fault| fault.id == id).unwrap_or_default();
-        self.reruns[index].get_or_init(|| {
-            let sharing = self.faults.iter().filter(|fault| fault.id == id);
-            let causes = Vec::from_iter(sharing.map(|observed| Cause::Fault(observed.fault)));
-            let setup = rerun_without(resolved, trace, &causes);
-            Run::from_trace(resolved, Trace::with_budget(&setup, self.budget))
-        })
+        self.reruns[index].get_or_init(|| self.rerun(self.sharing(id)))
+    }
+
+    fn sharing(&self, id: FaultId) -> impl Iterator<Item = Fault> {
+        self.faults.iter().filter(move |other| other.id == id).map(|other| other.fault)
+    }
+
+    fn rerun(&self, removed: impl Iterator<Item = Fault>) -> Run {
+        let Run { resolved, trace, .. } = self.run;
+        let setup = rerun_without(resolved, trace, &Vec::from_iter(removed.map(Cause::Fault)));
+        Run::from_trace(resolved, Trace::with_budget(&setup, self.budget))
     }
 
     /// Returns whether a fault has `role` for the tenure at `index`. A role that says that something happens
@@ -47,7 +51,11 @@ impl ChainBuilder<'_> {
     pub(super) fn confirms(&self, id: FaultId, role: FaultRole, index: usize) -> bool {
         let tenure = &self.run.tenures[index];
         let (moment, least_delay): (fn(&Run, usize) -> Time, _) = match role {
-            FaultRole::ProlongsLock if tenure.span.to != NEVER => (lock_end, MIN_REPORTED_DELAY),
+            // A lease that is followed by a renewal or a release would have expired first.
+            FaultRole::ProlongsLock if tenure.end_reason == Some(LockEndReason::Expired) => {
+                (lock_end, MIN_REPORTED_DELAY)
+            }
+            FaultRole::EndsRelease => (lock_end, Duration::from_micros(1)),
             FaultRole::DelaysHandover => (next_acquisition, MIN_REPORTED_DELAY),
             FaultRole::BlocksRelease(_) if tenure.end_reason == Some(LockEndReason::Released) => {
                 (lock_end, Duration::from_micros(1))
@@ -74,7 +82,8 @@ impl ChainBuilder<'_> {
 
         let told = Vec::from_iter(episodes.faults());
         if ends_alike(run, rerun) {
-            if self.prolongs_downtime(fault, rerun) && !hits_other_holders(run, &rerun.trace, &told)
+            if self.prolongs_downtime(fault, rerun)
+                && shifted_faults(run, &rerun.trace, &told).next().is_none()
             {
                 return Influence::Downtime;
             }
@@ -85,20 +94,44 @@ impl ChainBuilder<'_> {
             };
         }
 
+        if self.acts_through_others(fault, &told) {
+            Influence::Timing
+        } else {
+            Influence::Direct(class)
+        }
+    }
+
+    /// Returns whether `fault` changes the outcome only by moving the run under other faults. It then
+    /// makes no difference once those are removed too.
+    fn acts_through_others(&self, fault: &ObservedFault, told: &[ObservedFault]) -> bool {
+        let run = self.run;
         // Such a fault leaves nothing behind but a delay, if it is over before anything goes wrong.
         let is_transient =
             matches!(fault.fault.kind, FaultKind::Pause | FaultKind::Partition | FaultKind::Outage)
                 || run.trace.events[fault.event].kind == EventKind::LeaderLost;
         let is_early =
             !told.is_empty() && told.iter().all(|other| fault.span.to <= other.span.from);
+        if is_transient && is_early {
+            return true;
+        }
+
         // A fault that is harmless here may hit a holder in the rerun.
         let others =
-            Vec::from_iter(run.chosen_faults().filter(|other| other.id != fault.id).copied());
-        if (is_transient && is_early) || hits_other_holders(run, &rerun.trace, &others) {
-            Influence::Timing
-        } else {
-            Influence::Direct(class)
-        }
+            Vec::from_iter(self.faults.iter().filter(|other| other.id != fault.id).copied());
+        let rerun = self.without(fault.id);
+        let hits_work = |other: &Fault| {
+            let client = other.target.client();
+            [run, rerun]
+                .iter()
+                .any(|run| client.is_none() || hit_holder(&run.trace, *other) == client)
+        };
+        let shifted = Vec::from_iter(shifted_faults(run, &rerun.trace, &others).filter(hits_work));
+        let shifted = shifted.iter().copied();
+        shifted.len() > 0
+            && ends_alike(
+                &self.rerun(shifted.clone()),
+                &self.rerun(shifted.chain(self.sharing(fault.id))),
+            )
     }
 
     /// Returns whether the duration that `headline` states is noticeably different without `fault`.

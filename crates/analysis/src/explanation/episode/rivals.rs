@@ -19,6 +19,7 @@ impl EpisodeFaults<'_> {
         match *kind {
             StepKind::Rival(client, Rival::Takeover(_) | Rival::LeadsAgain { .. }) => {
                 let to = run.attempt_at(client, at).acquired_at.unwrap_or(at);
+                self.add_late_timer(client, at);
                 if let Some(index) = tenure {
                     self.add_timer_resets(client, index, to);
                 }
@@ -105,6 +106,16 @@ impl EpisodeFaults<'_> {
             }
             _ => {}
         }
+    }
+
+    /// Adds the pause at whose end `client` starts the job that it runs `at` that time.
+    fn add_late_timer(&mut self, client: ClientId, at: Time) {
+        let attempt = self.run.attempt_at(client, at);
+        let Some(start) = attempt.period.and(attempt.requested_at) else { return };
+        let before = self.run.trace.causes.activity_before(client, start);
+        let pause = before.filter(|own| own.activity == Activity::Paused);
+        self.list
+            .extend(pause.and_then(|own| own.fault).map(|id| (id, Some(FaultRole::HoldsUpTimer))));
     }
 
     /// Adds the restarts of a `waiter` that times the lease of the tenure at `index` itself, from when

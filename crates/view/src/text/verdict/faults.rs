@@ -6,8 +6,8 @@ use locksim_analysis::explanation::{
 };
 use locksim_model::causes::ObservedFault;
 use locksim_model::{
-    ClientId, Duration, Fault, FaultKind, RenewalPolicy, Route, RunEndReason, Start, Target, Time,
-    WorkloadKind,
+    ClientId, Duration, Fault, FaultKind, OutcomeClass, RenewalPolicy, Route, RunEndReason, Start,
+    Target, Time, WorkloadKind,
 };
 
 use super::{VerdictWriter, sentence};
@@ -45,7 +45,13 @@ impl VerdictWriter<'_> {
             Some(FaultRole::EndsRelease) => ", so it stops trying to release the lock".into(),
             Some(FaultRole::CancelsRestart) => " during its shutdown, so it never restarts".into(),
             Some(FaultRole::HandsLockOn) => ". Its new process inherits the lock".into(),
-            Some(FaultRole::PreventsWorse) => ", without which the run would end worse".into(),
+            Some(FaultRole::Prevents(class)) => {
+                format!(", without which {}", self.outcome_clauses(class)[0])
+            }
+            Some(FaultRole::Enables(class)) => {
+                format!(", without which {}", self.outcome_clauses(class)[1])
+            }
+            Some(FaultRole::HoldsUpTimer) => ", which holds up the timer of its job".into(),
             Some(FaultRole::ChangesOutcome) => {
                 ", without which the run would end differently".into()
             }
@@ -69,6 +75,28 @@ impl VerdictWriter<'_> {
         };
         let again = if is_repeat && !fault.fault.restarts_client() { " again" } else { "" };
         self.observed_fault(fault) + again + &effect
+    }
+
+    /// Returns the clauses which say that a run would have an outcome, and that it would not.
+    fn outcome_clauses(&self, class: OutcomeClass) -> [&'static str; 2] {
+        match class {
+            OutcomeClass::Corrupted => ["a write would be lost", "no write would be lost"],
+            OutcomeClass::Duplicated => {
+                ["an email would be sent twice", "no email would be sent twice"]
+            }
+            OutcomeClass::Concurrent => [
+                "two clients would work at the same time",
+                "no two clients would work at the same time",
+            ],
+            OutcomeClass::Interrupted if self.run.workload().is_scheduled() => {
+                ["a job would be missed", "no job would be missed"]
+            }
+            OutcomeClass::Interrupted => [
+                "a leader would step down while it holds the lock",
+                "no leader would step down while it holds the lock",
+            ],
+            _ => ["the run would end worse", "the run would end better"],
+        }
     }
 
     /// Says that `client` restarts, and what its new process does.

@@ -33,7 +33,9 @@ impl VerdictWriter<'_> {
             ) => ", but only by luck",
             // The gaps alone would be no failure.
             (Some(Tone::Failure), NoLeader(_)) => match stepdown {
-                Some(StepdownEffect::Unnecessary) => ", and a leader steps down needlessly",
+                Some(StepdownEffect::Unnecessary) => {
+                    ", and a leader steps down while it holds the lock"
+                }
                 Some(StepdownEffect::TooLate) => ", and a leader steps down too late",
                 Some(StepdownEffect::PreservedSafety) | None => "",
             },
