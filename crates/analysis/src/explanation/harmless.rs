@@ -17,10 +17,19 @@ use crate::run::{NEVER, Run};
 pub enum HarmlessFault {
     /// It takes effect, but is harmless for this reason.
     Survived(ObservedFault, HarmlessReason),
-    /// It is harmless in itself for this reason, but shifts events on whose timing the outcome depends.
-    Shifts(ObservedFault, HarmlessReason),
+    /// It is harmless in itself for this reason, but has this effect on what follows.
+    Shifts(ObservedFault, HarmlessReason, Shift),
     /// It never takes effect. Contains its client, if the reason is that this client is not running.
     Inactive(Fault, Option<ClientId>),
+}
+
+/// What changes because of a fault that is harmless in itself.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Shift {
+    /// What the other faults hit, and with that the outcome.
+    Outcome,
+    /// The duration that the headline states.
+    Duration,
 }
 
 /// The reason why a fault that takes effect is harmless.
@@ -70,11 +79,15 @@ impl ChainBuilder<'_> {
         episodes: &Episodes,
         headline: &Headline,
     ) -> Vec<HarmlessFault> {
-        let classify = |fault: &ObservedFault| match self.influence(fault, episodes) {
-            Influence::None if !self.changes_duration(fault, headline) => {
-                HarmlessFault::Survived(*fault, self.reason(fault))
+        let classify = |fault: &ObservedFault| {
+            let reason = self.reason(fault);
+            if self.influence(fault, episodes) != Influence::None {
+                HarmlessFault::Shifts(*fault, reason, Shift::Outcome)
+            } else if self.changes_duration(fault, headline) {
+                HarmlessFault::Shifts(*fault, reason, Shift::Duration)
+            } else {
+                HarmlessFault::Survived(*fault, reason)
             }
-            _ => HarmlessFault::Shifts(*fault, self.reason(fault)),
         };
         let active = episodes.unexplained_faults(self.run).map(classify);
         let inactive = self.run.inactive_faults().into_iter().map(|fault| self.inactive(fault));

@@ -20,7 +20,7 @@ mod topic;
 pub use chain::Chain;
 pub use downtime::{DowntimeCause, late_candidate};
 pub use episode::{Episodes, NumberedStep, StepContent};
-pub use harmless::{HarmlessFault, HarmlessReason};
+pub use harmless::{HarmlessFault, HarmlessReason, Shift};
 pub use headline::{Headline, IntervalSummary, LeaderCondition};
 use locksim_model::engine::StepBudget;
 use locksim_model::{OutcomeClass, Property, WorkloadKind};

@@ -21,7 +21,7 @@ use crate::run::{NEVER, Run};
 pub(in crate::explanation) enum Influence {
     /// The run ends in the same way without it.
     None,
-    /// The run ends differently without it, but only because it shifts other events in time.
+    /// The run ends differently without it, but only because the other faults then hit something else.
     Timing,
     /// The run ends in the same way without it, but its candidate takes over much sooner.
     Downtime,
@@ -87,11 +87,9 @@ impl ChainBuilder<'_> {
             {
                 return Influence::Downtime;
             }
-            return if details(run) == details(rerun) {
-                Influence::None
-            } else {
-                Influence::Timing
-            };
+            if details(run) == details(rerun) {
+                return Influence::None;
+            }
         }
 
         if self.acts_through_others(fault, &told) {
@@ -127,11 +125,12 @@ impl ChainBuilder<'_> {
         };
         let shifted = Vec::from_iter(shifted_faults(run, &rerun.trace, &others).filter(hits_work));
         let shifted = shifted.iter().copied();
-        shifted.len() > 0
-            && ends_alike(
-                &self.rerun(shifted.clone()),
-                &self.rerun(shifted.chain(self.sharing(fault.id))),
-            )
+        if shifted.len() == 0 {
+            return false;
+        }
+        let with = self.rerun(shifted.clone());
+        let without = self.rerun(shifted.chain(self.sharing(fault.id)));
+        ends_alike(&with, &without) && details(&with) == details(&without)
     }
 
     /// Returns whether the duration that `headline` states is noticeably different without `fault`.

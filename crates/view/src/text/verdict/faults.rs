@@ -2,7 +2,7 @@
 //! episodes that have no step of their own, and harmless faults.
 
 use locksim_analysis::explanation::{
-    FaultRole, HarmlessFault, HarmlessReason, NewProcess, ProcessStart,
+    FaultRole, HarmlessFault, HarmlessReason, NewProcess, ProcessStart, Shift,
 };
 use locksim_model::causes::ObservedFault;
 use locksim_model::{
@@ -187,14 +187,18 @@ impl VerdictWriter<'_> {
                 self.observed_fault(&observed),
                 format!(", but {}", self.reason(&observed, reason)),
             ),
-            HarmlessFault::Shifts(observed, reason) => {
+            HarmlessFault::Shifts(observed, reason, shift) => {
                 let (subject, reason) =
                     self.harmless_fault(&HarmlessFault::Survived(observed, reason));
-                (
-                    subject,
-                    reason
-                        + ". It only shifts the timing of later events, on which the outcome depends",
-                )
+                let effect = match shift {
+                    Shift::Outcome => {
+                        "affects the outcome, because it changes what the clients are doing when the other faults hit"
+                    }
+                    Shift::Duration => {
+                        "shifts later events, which changes the time in the headline"
+                    }
+                };
+                (subject, format!("{reason}. It still {effect}"))
             }
             HarmlessFault::Inactive(fault, exited) => {
                 let at = if let Start::At(at) = fault.start { at } else { Time::ZERO };

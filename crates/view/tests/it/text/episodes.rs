@@ -98,7 +98,7 @@ fn each_fault_is_named_either_in_a_step_or_as_harmless() {
         };
         for harmless in harmless_faults(&explanation) {
             match *harmless {
-                HarmlessFault::Survived(observed, _) | HarmlessFault::Shifts(observed, _) => {
+                HarmlessFault::Survived(observed, _) | HarmlessFault::Shifts(observed, ..) => {
                     assert!(!told.contains(&observed.id), "{observed:?}\n{context}");
                     assert!(has_phrase(&verdict.notes.concat(), observed.fault), "{context}");
                     told.push(observed.id);
@@ -173,7 +173,8 @@ fn no_harmless_fault_ends_a_lock_or_makes_a_write_late() {
         let explanation = explain(&run);
         let consequential = faults_with_consequences(&run);
         for fault in harmless_faults(&explanation) {
-            if let HarmlessFault::Survived(observed, _) | HarmlessFault::Shifts(observed, _) = fault
+            if let HarmlessFault::Survived(observed, _) | HarmlessFault::Shifts(observed, ..) =
+                fault
             {
                 let query = query_string(run.params());
                 let verdict = verdict(&run, &explanation);
