@@ -18,7 +18,8 @@ pub use self::numbering::{NumberedStep, StepContent};
 pub(super) use self::rerun::Influence;
 use super::chain::{Chain, ChainBuilder};
 use super::step::{
-    Ending, FaultRole, LockEnd, LockHazard, Progress, Rival, RivalAction, Step, StepKind,
+    Ending, ExpiryCause, FaultRole, LockEnd, LockHazard, Progress, Protection, Rival, RivalAction,
+    Step, StepKind,
 };
 use crate::assumption::hides_server;
 use crate::diagnosis::Cause;
@@ -338,6 +339,12 @@ impl ChainBuilder<'_> {
             is_own && self.run.jobs.iter().any(|job| job.period == *period && job.is_missed)
         });
         let has_ending = chain.has(|kind| matches!(kind, StepKind::Ending(..)));
+        let stops_renewals = chain.has(|kind| {
+            matches!(
+                kind,
+                StepKind::LockEnd(_, LockEnd::Expired { cause: ExpiryCause::OwnClock, .. })
+            )
+        });
         chain.steps.retain(|step| match step.kind {
             StepKind::Disruption(_, LockHazard::None(_))
             | StepKind::Rival(_, Rival::Skips { .. } | Rival::AwaitsRelease { .. })
@@ -346,8 +353,10 @@ impl ChainBuilder<'_> {
             StepKind::Disruption(_, LockHazard::Fault { fault, .. })
                 if fault.fault.kind.is_clock_change() =>
             {
-                holder.tenure.ending_fault().is_some_and(|ending| ending.id() == fault.id)
+                stops_renewals
+                    || holder.tenure.ending_fault().is_some_and(|ending| ending.id() == fault.id)
             }
+            StepKind::LockKept(_, Protection::NotRevoked { .. }) => true,
             StepKind::LockKept(..) => step.kind.is_luck(),
             // Beside a lost write, it does not matter that another late one does no damage.
             StepKind::Ending(_, Ending::HarmlessWrite(..)) => {

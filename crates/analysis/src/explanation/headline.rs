@@ -113,8 +113,8 @@ pub enum LeaderCondition {
     Healthy,
     /// It cannot reach the service.
     Partitioned,
-    /// It has paused or hung.
-    Stalled,
+    /// It has paused or hung, or is partitioned in a run that has an outage too.
+    Impaired,
 }
 
 impl Headline {
@@ -298,8 +298,11 @@ impl Headline {
                 };
                 let is_partitioned = |client| has_fault(client, &[FaultKind::Partition]);
                 let is_stalled = |client| has_fault(client, &[FaultKind::Pause, FaultKind::Hang]);
-                let condition = if clients.iter().any(is_stalled) {
-                    LeaderCondition::Stalled
+                let has_outage = episodes.faults().any(|fault| fault.is_outage());
+                let is_impaired =
+                    |client| is_stalled(client) || (has_outage && is_partitioned(client));
+                let condition = if clients.iter().any(is_impaired) {
+                    LeaderCondition::Impaired
                 } else if clients.iter().all(is_partitioned) {
                     LeaderCondition::Partitioned
                 } else {

@@ -191,7 +191,11 @@ impl Holder<'_> {
                 let renews = needs_renewal && own_event(shown, is_renewal).is_some();
                 Some((shown, Protection::LongerLease { kind: observed.fault.kind, renews }))
             }
-            _ if outlasts_lease => Some((renewal?, Protection::Renewal)),
+            // A later job can renew the same lock.
+            _ if outlasts_lease => {
+                let is_own = |event: &usize| self.attempt.includes(&run.trace.events[*event]);
+                Some((renewal.filter(is_own)?, Protection::Renewal))
+            }
             _ => {
                 let is_release =
                     |kind| matches!(kind, EventKind::Releasing | EventKind::ReleaseDeferred { .. });

@@ -188,7 +188,7 @@ impl VerdictWriter<'_> {
                 let when = match condition {
                     LeaderCondition::Healthy => "while healthy",
                     LeaderCondition::Partitioned => "because of a partition",
-                    LeaderCondition::Stalled => "before losing the lock",
+                    LeaderCondition::Impaired => "before losing the lock",
                 };
                 format!("{} down {when}", clients_do(clients, "step"))
             }
