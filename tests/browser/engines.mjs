@@ -38,8 +38,9 @@ const engines = {
   },
   webkit: {
     driver: "WebKitWebDriver",
-    // On a busy x86-64 machine, the in-place interpreter of WebKitGTK 2.50 now and then crashes the page.
-    env: { JSC_useWasmIPInt: "false" },
+    // WebKitGTK 2.50 on x86-64 traps or crashes in about one load of a hundred if it compiles WebAssembly
+    // on another thread while the page runs.
+    env: { JSC_useConcurrentJIT: "false" },
     capabilities: () => ({
       browserName: "MiniBrowser",
       "webkitgtk:browserOptions": {
