@@ -15,7 +15,7 @@ use locksim_model::event::{LockEndReason, RejectReason, Write};
 use locksim_model::{ClientId, OutcomeClass, Property, Time};
 
 use super::downtime::{self, Downtime, ends_with_election};
-use super::ending::{self, unread_writes};
+use super::ending::{self, erased_writes, unread_writes};
 use super::holder::{Fate, Holder};
 use super::rival::{self, Succession};
 use super::step::{
@@ -473,7 +473,7 @@ impl<'a> ChainBuilder<'a> {
                 let next = successor(self.first_email(&write.write)?, author(write))?;
                 return Some((next, ending::duplicate(run, write)));
             }
-            unread_writes(run, write).iter().rev().find_map(|victim| {
+            erased_writes(run, write).find_map(|victim| {
                 let next = successor(author(victim), author(write))?;
                 Some((next, ending::overwrite(run, write, victim, self.budget)))
             })

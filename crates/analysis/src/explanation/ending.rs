@@ -21,6 +21,17 @@ pub(super) fn unread_writes<'a>(run: &'a Run, accepted: &AcceptedWrite) -> &'a [
     if repeats_own_update(run, accepted) { &[] } else { replaced_writes(run, accepted) }
 }
 
+/// Iterates over the [`unread_writes`] that are still in the file when `accepted` arrives, latest first.
+pub(super) fn erased_writes<'a>(
+    run: &'a Run,
+    accepted: &AcceptedWrite,
+) -> impl Iterator<Item = &'a AcceptedWrite> {
+    let unread = unread_writes(run, accepted);
+    std::iter::successors(unread.last(), |later| {
+        unread.iter().find(|earlier| earlier.version == later.write.base_version)
+    })
+}
+
 /// Returns whether `accepted` replaces only the same update by another process of its client.
 fn repeats_own_update(run: &Run, accepted: &AcceptedWrite) -> bool {
     let Write { client, generation, .. } = accepted.write;
@@ -145,7 +156,13 @@ fn near_miss(run: &Run, accepted: &AcceptedWrite) -> NearMissReason {
 
     let has_waiter = run.setup().client_ids().any(|client| {
         let activity = run.trace.causes.activity_before(client, at);
-        activity.is_some_and(|own| matches!(own.activity, Activity::Waiting(_)))
+        let attempt = run.attempt_at(client, at);
+        let has_asked = attempt.requested_at.is_some_and(|asked| asked <= at)
+            && attempt.acquired_at.is_none_or(|acquired| at < acquired);
+        activity.is_some_and(|own| match own.activity {
+            Activity::Paused => has_asked && !run.workload().is_scheduled(),
+            other => matches!(other, Activity::Waiting(_)),
+        })
     });
 
     let stopped_reader = successors().find(|next| {

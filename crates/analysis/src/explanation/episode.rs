@@ -90,6 +90,7 @@ impl Episodes {
         episodes.return_borrowed_faults();
         episodes.end_at_handovers(run);
         episodes.drop_late_handovers(run);
+        episodes.drop_late_overwrites();
         episodes.shorten_late_restart(run);
         episodes.introduce_faults_once();
         episodes.add_remaining_faults(builder);
@@ -242,6 +243,16 @@ impl Episodes {
             chain.steps.retain(|step| {
                 acquisition(step).is_none() || !later.clone().any(|worst| rules_out(worst, step))
             });
+        }
+    }
+
+    /// Keeps an episode within the worst one from running ahead to a later lost write, which a note tells.
+    fn drop_late_overwrites(&mut self) {
+        let overwrites =
+            |step: &Step| matches!(step.kind, StepKind::Ending(_, Ending::Overwrite { .. }));
+        let Some(worst) = self.worst.steps.iter().find(|step| overwrites(step)) else { return };
+        for chain in self.others.iter_mut().filter(|chain| chain.first_event() < worst.event) {
+            chain.steps.retain(|step| !overwrites(step) || step.event < worst.event);
         }
     }
 

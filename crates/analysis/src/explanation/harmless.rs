@@ -2,7 +2,7 @@
 
 use locksim_model::causes::ObservedFault;
 use locksim_model::event::{LockEndReason, MessageTopic};
-use locksim_model::{ClientId, Fault, FaultKind, OutcomeClass, Start, Target};
+use locksim_model::{ClientId, EventKind, Fault, FaultKind, OutcomeClass, Start, Target};
 
 use super::chain::ChainBuilder;
 use super::episode::{Episodes, Influence};
@@ -230,7 +230,10 @@ fn reason_for_holder(run: &Run, observed: &ObservedFault, holder: &Holder) -> Ha
             return HarmlessReason::AlreadyWritten(client);
         }
         Some(write)
-            if write.has_lock && kind == FaultKind::Delay && run.renews_during(client, span) =>
+            if write.has_lock
+                && kind == FaultKind::Delay
+                && run.renews_during(client, span)
+                && attempt.exited_at().is_none_or(|at| write.at < at) =>
         {
             return HarmlessReason::RenewsDuringDelay(client);
         }
@@ -240,9 +243,15 @@ fn reason_for_holder(run: &Run, observed: &ObservedFault, holder: &Holder) -> Ha
         _ => {}
     }
 
+    let next = run.next_event(observed.event, |event| {
+        attempt.includes(event)
+            && matches!(event.kind, EventKind::Renewed { .. } | EventKind::LocalLeaseExpired)
+    });
+    let lapses =
+        next.is_some_and(|next| run.trace.events[next].kind == EventKind::LocalLeaseExpired);
     match holder.protection(Some(observed), observed.event).map(|(_, protection)| protection) {
         _ if is_lost(holder, observed) => HarmlessReason::NoBlockedRenewal(client),
-        Some(Protection::LongerLease { .. }) => HarmlessReason::WithinLease,
+        Some(Protection::LongerLease { .. }) if !lapses => HarmlessReason::WithinLease,
         Some(Protection::NoExpiryWithoutLeader) => HarmlessReason::LeaseSuspended,
         Some(
             protection @ (Protection::RenewalDuring(_)
@@ -268,13 +277,12 @@ fn reason_without_holder(run: &Run, observed: &ObservedFault) -> HarmlessReason 
             wait.fault == Some(observed.id) && holder.is_none_or(|holder| holder == *client)
         })
     };
-    if let Some(waiter) = run.setup().client_ids().find(is_delayed) {
-        return HarmlessReason::DelaysWaiter(waiter);
-    }
-
     let (Target::Client(client) | Target::Connection(client, _)) = observed.fault.target else {
         return HarmlessReason::NoHolder;
     };
+    if is_delayed(&client) {
+        return HarmlessReason::DelaysWaiter(client);
+    }
     if run.tenure_at(observed.span.from).is_none_or(|tenure| tenure.client != client) {
         return HarmlessReason::NotHolder(client);
     }

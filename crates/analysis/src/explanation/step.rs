@@ -324,6 +324,8 @@ pub enum ReleaseRetries {
     Failed,
     /// The first reaches the service only after the lock has ended.
     TooLate,
+    /// None could get through, because a fault of this kind lasts until the lock has ended.
+    Futile(FaultKind),
 }
 
 /// The mechanism by which a holder keeps its lock.

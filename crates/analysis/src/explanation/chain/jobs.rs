@@ -126,8 +126,24 @@ impl ChainBuilder<'_> {
         let last = streak
             .iter()
             .rfind(|job| blocker.is_some_and(|tenure| job.due + period <= tenure.span.to));
-        rival::skip(run, 0, missed, |period| last.is_some_and(|job| job.period == period))
-            .or_else(|| rival::skip(run, 0, missed, |period| periods.contains(&period)))
+        let step =
+            rival::skip(run, 0, missed, |period| last.is_some_and(|job| job.period == period))
+                .or_else(|| rival::skip(run, 0, missed, |period| periods.contains(&period)))?;
+
+        // The client that has started the first of two jobs skips only the second.
+        let client = run.trace.events[step.event].client();
+        let skips = run.trace.events.iter().filter(|event| {
+            event.client() == client
+                && matches!(event.kind, EventKind::JobSkipped { period, .. } if periods.contains(&period))
+        });
+        match step.kind {
+            StepKind::Rival(_, Rival::Skips { period, missed: Missed::Streak, .. })
+                if skips.count() == 1 && run.chosen_faults().next().is_some() =>
+            {
+                rival::skip(run, 0, Missed::One, |other| other == period)
+            }
+            _ => Some(step),
+        }
     }
 
     /// Explains a job for which no client acquires the lock.

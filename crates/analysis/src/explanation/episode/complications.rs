@@ -12,7 +12,7 @@ use crate::explanation::chain::{Chain, ChainBuilder};
 use crate::explanation::downtime::MIN_REPORTED_DELAY;
 use crate::explanation::ending;
 use crate::explanation::holder::Holder;
-use crate::explanation::step::{Ending, FaultRole, ReleaseRetries, StepKind};
+use crate::explanation::step::{Ending, FaultRole, ReleaseRetries, Step, StepKind};
 use crate::run::{AcceptedWrite, NEVER, Run};
 
 /// The faults of an episode, each with its role unless that is obvious.
@@ -72,6 +72,15 @@ impl ChainBuilder<'_> {
                 chain.hidden_servers.push(*fault);
             }
             chain.add_complication(fault, role);
+        }
+        for Step { kind, .. } in chain.steps.iter_mut().chain(&mut chain.complications) {
+            if let StepKind::Complication(exit, role @ Some(FaultRole::DropsStaleCopy)) = kind
+                && chain
+                    .tenure
+                    .is_some_and(|index| !self.confirms(exit.id, FaultRole::DropsStaleCopy, index))
+            {
+                *role = None;
+            }
         }
         chain.introduce_holder_once();
         if let Some(index) = chain.tenure {

@@ -47,7 +47,7 @@ impl ChainBuilder<'_> {
     }
 
     /// Returns whether a fault has `role` for the tenure at `index`. A role that says that something happens
-    /// later needs a rerun in which it happens sooner. Any other role only states a record.
+    /// later, or never, needs a rerun in which it happens sooner. Any other role only states a record.
     pub(super) fn confirms(&self, id: FaultId, role: FaultRole, index: usize) -> bool {
         let tenure = &self.run.tenures[index];
         let (moment, least_delay): (fn(&Run, usize) -> Time, _) = match role {
@@ -59,6 +59,13 @@ impl ChainBuilder<'_> {
             FaultRole::DelaysHandover => (next_acquisition, MIN_REPORTED_DELAY),
             FaultRole::BlocksRelease(_) if tenure.end_reason == Some(LockEndReason::Released) => {
                 (lock_end, Duration::from_micros(1))
+            }
+            FaultRole::DropsStaleCopy => {
+                let rerun = self.without(id);
+                let rejected = rerun.rejected_writes.iter().map(|rejected| rejected.write.client);
+                let mut writers =
+                    rerun.unlocked_writes().map(|late| late.write.client).chain(rejected);
+                return writers.any(|writer| writer == tenure.client);
             }
             _ => return true,
         };

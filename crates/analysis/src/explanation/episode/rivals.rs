@@ -1,7 +1,7 @@
 //! Finds the faults that an episode needs because they hit other clients than its holder.
 
 use locksim_model::activity::{Activity, Blocker};
-use locksim_model::event::LockEndReason;
+use locksim_model::event::{LockEndReason, MessageTopic};
 use locksim_model::{ClientId, Duration, Interval, Time};
 
 use super::complications::{EpisodeFaults, stops_service};
@@ -41,6 +41,12 @@ impl EpisodeFaults<'_> {
                         self.list.push((id, Some(FaultRole::SurroundsHandover)));
                     }
                 }
+
+                // A request that is lost before the lock ends can still hang afterward.
+                let lost = run.failed_messages(run.attempt_at(client, at), MessageTopic::Request);
+                let lost = lost.filter(|streak| run.trace.causes[streak.fault].span.to <= ended_at);
+                self.list
+                    .extend(lost.map(|streak| (streak.fault, Some(FaultRole::DelaysHandover))));
             }
             // The step says that the lease expires during the outage.
             StepKind::LockEnd(_, LockEnd::Expired { cause: ExpiryCause::ReleaseLost(_), .. }) => {

@@ -11,7 +11,8 @@ use super::{Fate, Holder};
 use crate::diagnosis::Cause;
 use crate::explanation::downtime::is_significant;
 use crate::explanation::step::{
-    ExpiryCause, ExpiryTimer, ExpiryTiming, LockEnd, LockHazard, NodeFailureTiming, Step, StepKind,
+    ExpiryCause, ExpiryTimer, ExpiryTiming, LockEnd, LockHazard, NodeFailureTiming, ReleaseRetries,
+    Step, StepKind,
 };
 
 /// The least time by which a service must be late to notice an expiry for a step to say so.
@@ -300,7 +301,18 @@ impl Holder<'_> {
                     ExpiryCause::Unused,
                 );
             }
-            (Some(_), _) => (lost_release, ExpiryCause::ReleaseLost(self.release_retries())),
+            (Some(fault), _) => {
+                let is_futile = self.run.has_several_faults()
+                    && fault.blocks_messages()
+                    && fault.span.contains(self.tenure.span.to);
+                let retries = match self.release_retries() {
+                    ReleaseRetries::None | ReleaseRetries::TooLate if is_futile => {
+                        ReleaseRetries::Futile(fault.fault.kind)
+                    }
+                    retries => retries,
+                };
+                (lost_release, ExpiryCause::ReleaseLost(retries))
+            }
             _ if let Some(partition) = failure.filter(|observed| {
                 observed.fault.kind == FaultKind::Partition
                     && observed.span.contains(self.tenure.span.to)

@@ -275,13 +275,22 @@ impl Holder<'_> {
     /// Returns why a change of a clock that can end leases does not end this one.
     fn clock_protection(&self, change: &ObservedFault) -> Protection {
         let Some(client) = change.fault.target.client() else { return Protection::SmallClockError };
-        let span = self.tenure.span;
-        let span = Interval { from: span.from.max(change.span.from), ..span };
+        let asks = |to| {
+            self.run
+                .waits(client, Interval { from: self.tenure.span.from.max(change.span.from), to })
+                .next()
+                .is_some()
+        };
+        // A library that renews the lease stops once that is over by its own clock.
+        let is_small = change.fault.extent.amount() < Some(self.run.setup().granted_lease());
+        let could_give_up = is_small && self.renewal_policy() != RenewalPolicy::Never;
         match (client == self.client, change.fault.kind) {
-            (true, FaultKind::ClockJump) => Protection::OwnClock,
+            (true, FaultKind::ClockJump) if !could_give_up => Protection::OwnClock,
             (true, _) => Protection::SmallClockError,
             (false, FaultKind::ClockRollback) => Protection::SlowContender,
-            _ if self.run.waits(client, span).next().is_none() => Protection::IdleContender(client),
+            _ if !asks(if is_small { NEVER } else { self.tenure.span.to }) => {
+                Protection::IdleContender(client)
+            }
             _ => Protection::SmallClockError,
         }
     }

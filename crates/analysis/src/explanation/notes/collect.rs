@@ -402,6 +402,7 @@ impl Notes<'_> {
         let Some(downtime) = self.builder.downtime else { return };
         // A leader that only stalls is still the leader. Other clients' waits are in the steps.
         let is_relevant = self.run.workload().is_leader()
+            && !self.run.trace.outcome.is_unsafe()
             && ends_with_election(self.run, downtime.span)
             && downtime.span.duration() >= MIN_REPORTED_DELAY;
         if !is_relevant && self.run.has_several_faults() {

@@ -193,6 +193,9 @@ pub(super) fn lost_release(holder: ClientId, retries: ReleaseRetries) -> String 
         ReleaseRetries::None => format!("{holder} does not retry its failed release"),
         ReleaseRetries::Queued => format!("{holder}’s release waits for a new connection"),
         ReleaseRetries::Failed => format!("{holder}’s release fails despite retries"),
+        ReleaseRetries::Futile(kind) => {
+            format!("the {} blocks {holder}’s release", fault_noun(kind))
+        }
         ReleaseRetries::TooLate => format!("{holder} retries its failed release too late"),
     }
 }

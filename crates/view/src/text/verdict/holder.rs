@@ -287,6 +287,11 @@ impl VerdictWriter<'_> {
 
         match end {
             LockEnd::Expired { cause, timer } => self.expiry(holder, cause, timer),
+            LockEnd::ExpiredAgain(_) if self.setup.profile().is_timed_by_waiters() => {
+                format!(
+                    "as before, the lock stays held until a client has seen the Lease unchanged for {lease}"
+                )
+            }
             LockEnd::ExpiredAgain(ExpiryCause::Dead | ExpiryCause::NotReleased) => {
                 format!("as before, the lock stays held until {holder}’s lease expires")
             }
@@ -548,7 +553,7 @@ impl VerdictWriter<'_> {
             }
             Protection::OwnClock => "only a contender’s clock can end the lease".into(),
             Protection::IdleContender(client) => {
-                format!("{client} does not ask for the lock while {holder} holds it")
+                format!("{client} does not ask for the lock while {holder} still holds it")
             }
             Protection::SlowContender => {
                 "a contender whose clock is behind only waits longer".into()

@@ -1,12 +1,13 @@
 //! The notes of a verdict.
 
+use locksim_analysis::assumption::Assumption;
 use locksim_analysis::explanation::{
     DowntimeCause, DowntimeNote, LockEnd, Note, RetryOutcome, StepdownEffect,
 };
 use locksim_analysis::run::RejectedWrite;
 use locksim_model::{ClientId, Fault, Property, Time, WorkloadKind};
 use locksim_params::schema::name;
-use locksim_params::{ClientABehavior, Key};
+use locksim_params::{ClientABehavior, Key, Scenario};
 
 use super::headline::clients_do;
 use super::{FENCING_GAP_NOTE, VerdictWriter, sentence};
@@ -102,6 +103,9 @@ impl VerdictWriter<'_> {
             }
             Note::NoClients => "no client is running any more, so nobody can take over".into(),
             Note::Downtime(downtime) => self.downtime(downtime),
+            Note::Assumption(assumption @ Assumption::NoRestart) if self.run.params().scenario == Scenario::Custom => {
+                describe_assumption(*assumption) + " In a list of faults, that is the kind “forget”"
+            }
             Note::Assumption(assumption) => return describe_assumption(*assumption),
             Note::ReusesLock(holder) => reuse_clause(*holder, self.run.workload()),
             Note::Truncated => format!(
