@@ -311,6 +311,8 @@ pub enum ExpiryCause {
     MinimumHold,
     /// The holder never learned of the grant in time.
     Unused,
+    /// The holder's lease runs out while it waits, so the lock is granted and lost at the same moment.
+    SpentInQueue,
 }
 
 /// What becomes of the retries of a release that has failed.

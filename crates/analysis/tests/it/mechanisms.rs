@@ -363,7 +363,7 @@ claims! {
         longer_lease(),
         with(|params| params.hold = Duration::ZERO, is_kept),
     ],
-    S::LockEnd(_, Expired { cause: Unused, .. }) => [with(no_faults, is_kept)],
+    S::LockEnd(_, Expired { cause: Unused | SpentInQueue, .. }) => [with(no_faults, is_kept)],
     S::LockEnd(_, ServerClock) => [
         with(|params| params.clock = ClockAdjustment::Slew, keeps_lock_longer).hits(15),
     ],

@@ -296,9 +296,10 @@ impl Holder<'_> {
             (None, Some(_)) if attempt.released_at.is_none() => (exit, ExpiryCause::NotReleased),
             _ if !self.is_used() => {
                 let grant = obstacle(MessageTopic::Grant).or(obstacle(MessageTopic::Notification));
+                let is_spent = self.tenure.span.from == self.tenure.span.to;
                 return (
                     self.caused_by(grant.or(failure).or(obstacle(MessageTopic::Request))),
-                    ExpiryCause::Unused,
+                    if is_spent { ExpiryCause::SpentInQueue } else { ExpiryCause::Unused },
                 );
             }
             (Some(fault), _) => {

@@ -35,7 +35,7 @@ impl VerdictWriter<'_> {
         // Another fault may have silenced the holder, and the outage is then beside the point.
         let is_outage = |kind| timer.is_in_outage && OutageMode::from_kind(kind).is_some();
         let step = match (cause, timer.restarted_by.map(fault_noun), timer.waiter) {
-            (FaultPlusWork { .. } | LateGrant { .. }, ..) => reason,
+            (FaultPlusWork { .. } | LateGrant { .. } | SpentInQueue, ..) => reason,
             (ReplacedSession, ..) => format!("{reason}, whose {lease} lease expires"),
             (_, Some(fault), Some(waiter)) => format!(
                 "{reason}. Client {waiter} sees the last renewal only after the {fault}, and counts {lease} from then"
@@ -175,6 +175,9 @@ impl VerdictWriter<'_> {
                 format_duration(self.setup.workload.min_hold())
             ),
             Unused => format!("{holder} does not learn in time that it has the lock"),
+            SpentInQueue => {
+                format!("{holder}’s lease runs out in the queue, so the lock moves on at once")
+            }
         }
     }
 }

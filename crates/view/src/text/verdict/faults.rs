@@ -60,7 +60,9 @@ impl VerdictWriter<'_> {
                 format!(", which costs {holder} one server of its majority")
             }
             Some(FaultRole::ProlongsLock) => ", which postpones the expiry of the lease".into(),
-            Some(FaultRole::EndsLock(holder)) => format!(", which ends {}", own(holder, "lock")),
+            Some(FaultRole::EndsLock(holder)) => {
+                format!(", which will end {}", own(holder, "lock"))
+            }
             Some(FaultRole::EndsJob) => ", so it never sends its email".into(),
             Some(FaultRole::DelaysHandover) => ", which delays the handover of the lock".into(),
             Some(FaultRole::BlocksWaiter(waiter)) => {
