@@ -99,13 +99,14 @@ fn failed_messages(run: &Run) -> Vec<Omission> {
     streaks.into_iter().map(omission).collect()
 }
 
-/// Returns the first [`MAX_MISSED_STREAKS`] streaks of missed jobs, and the longest.
+/// Returns the first [`MAX_MISSED_STREAKS`] streaks of missed jobs, or one for each chosen fault, and the
+/// longest.
 fn missed_jobs(run: &Run) -> impl Iterator<Item = Omission> {
     let longest = run.longest_missed_streak();
     let streaks = run.jobs.split(|job| !job.is_missed).filter(|jobs| !jobs.is_empty());
-    let reported = streaks
-        .enumerate()
-        .filter(move |(index, jobs)| *index < MAX_MISSED_STREAKS || *jobs == longest);
+    let limit = MAX_MISSED_STREAKS.max(run.chosen_faults().count());
+    let reported =
+        streaks.enumerate().filter(move |(index, jobs)| *index < limit || *jobs == longest);
 
     reported.map(|(_, jobs)| {
         let first = jobs[0].period;

@@ -18,8 +18,8 @@ pub use self::numbering::{NumberedStep, StepContent};
 pub(super) use self::rerun::Influence;
 use super::chain::{Chain, ChainBuilder};
 use super::step::{
-    Ending, ExpiryCause, FaultRole, LockEnd, LockHazard, Progress, Protection, Rival, RivalAction,
-    Step, StepKind,
+    Ending, ExpiryCause, ExpiryTiming, FaultRole, LockEnd, LockHazard, Progress, Protection, Rival,
+    RivalAction, Step, StepKind,
 };
 use crate::assumption::hides_server;
 use crate::diagnosis::Cause;
@@ -381,7 +381,9 @@ impl ChainBuilder<'_> {
         });
         for step in &mut chain.steps {
             match &mut step.kind {
-                StepKind::LockEnd(_, LockEnd::Expired { timer, .. }) => timer.timing = None,
+                StepKind::LockEnd(_, LockEnd::Expired { timer, .. }) => {
+                    timer.timing.take_if(|timing| !matches!(timing, ExpiryTiming::ClockAhead(_)));
+                }
                 StepKind::Disruption(
                     _,
                     LockHazard::Fault { progress: progress @ Progress::Started, .. },

@@ -62,6 +62,7 @@ impl Succession<'_> {
                 TakeoverDelay::Outage { .. }
                     | TakeoverDelay::SuspendedLease
                     | TakeoverDelay::PartitionedRelease
+                    | TakeoverDelay::Election(_)
                     | TakeoverDelay::NoNotification
             )
         );
@@ -244,6 +245,12 @@ impl Succession<'_> {
             }
             if obstacle.fault.kind == FaultKind::Partition && whole.from < obstacle.span.to {
                 return Some(TakeoverDelay::PartitionedRelease);
+            }
+            if run.trace.events[obstacle.event].kind == EventKind::LeaderLost
+                && run.chosen_faults().next().is_some()
+                && holder.tenure.span.to.since(obstacle.span.to) < obstacle.span.duration()
+            {
+                return Some(TakeoverDelay::Election(obstacle.span.duration()));
             }
         }
 

@@ -228,8 +228,8 @@ pub enum LockEnd {
     ReleasedLate(FaultKind),
     /// The holder released the lock before its write was committed.
     ReleasedEarly,
-    /// The holder released the lock when it was shut down.
-    ReleasedAtShutdown,
+    /// The holder released the lock when it was shut down, after waiting for a fault of this kind, if any.
+    ReleasedAtShutdown(Option<FaultKind>),
 }
 
 /// What times a lease that expires.
@@ -254,6 +254,8 @@ pub enum ExpiryTiming {
     Remainder(Duration),
     /// The service checks for expired leases only from time to time.
     NoticedLate,
+    /// The holder has stored the time of expiry by its own clock, which adds this time.
+    ClockAhead(Duration),
 }
 
 /// The reason why a holder neither renewed nor released its lock in time.
@@ -309,8 +311,10 @@ pub enum ExpiryCause {
     SlowRelease,
     /// The holder is done, and its minimum hold is longer than the lease.
     MinimumHold,
-    /// The holder never learned of the grant in time.
+    /// The holder never learned of the grant in time, and other clients want the lock.
     Unused,
+    /// The holder never learned of the grant in time, but no other client is waiting.
+    Unwanted,
     /// The holder's lease runs out while it waits, so the lock is granted and lost at the same moment.
     SpentInQueue,
 }
@@ -529,6 +533,8 @@ pub enum TakeoverDelay {
     BlockedRelease,
     /// The holder is partitioned, so its release cannot reach the service.
     PartitionedRelease,
+    /// The service elects a new leader for this long, and the holder's release has to wait for that.
+    Election(Duration),
     /// The release is blocked for longer than the lease, which does not expire during the outage.
     SuspendedLease,
     /// The waiter's library first asks the old leader for its state, for this long.

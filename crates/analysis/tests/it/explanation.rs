@@ -155,9 +155,11 @@ fn ends_by(end: LockEnd, reason: LockEndReason) -> bool {
         NodeFailed(_) => reason == R::NodeFailed,
         ConnectionReused => reason == R::ConnectionReused,
         DeletedBy(by) => reason == R::Deleted { by },
-        Released(_) | ReleasedLate(_) | ReleasedEarly | ReleasedAtShutdown | HoldOverByClock(_) => {
-            reason == R::Released
-        }
+        Released(_)
+        | ReleasedLate(_)
+        | ReleasedEarly
+        | ReleasedAtShutdown(_)
+        | HoldOverByClock(_) => reason == R::Released,
     }
 }
 

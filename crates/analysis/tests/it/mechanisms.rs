@@ -363,7 +363,7 @@ claims! {
         longer_lease(),
         with(|params| params.hold = Duration::ZERO, is_kept),
     ],
-    S::LockEnd(_, Expired { cause: Unused | SpentInQueue, .. }) => [with(no_faults, is_kept)],
+    S::LockEnd(_, Expired { cause: Unused | Unwanted | SpentInQueue, .. }) => [with(no_faults, is_kept)],
     S::LockEnd(_, ServerClock) => [
         with(|params| params.clock = ClockAdjustment::Slew, keeps_lock_longer).hits(15),
     ],
@@ -400,7 +400,7 @@ claims! {
     S::LockEnd(_, ReleasedEarly) => [
         with(|params| params.unlock = ReleaseTiming::AfterWriteConfirmed, ends_later).hits(50),
     ],
-    S::LockEnd(_, ReleasedAtShutdown) => [
+    S::LockEnd(_, ReleasedAtShutdown(_)) => [
         with(|params| params.shutdown = ShutdownMode::Keep, ends_later)
             .only(|run| run.setup().profile().expires()).hits(100),
     ],
@@ -504,7 +504,7 @@ claims! {
         with(no_faults, shortens_wait)
             .only(|run| !run.is_recurring() && run.params().outage_mode == OutageMode::Hang),
     ],
-    S::Rival(_, Rival::Takeover(Takeover { delay: Some(TakeoverDelay::BlockedRelease | TakeoverDelay::PartitionedRelease), .. })) => [
+    S::Rival(_, Rival::Takeover(Takeover { delay: Some(TakeoverDelay::BlockedRelease | TakeoverDelay::PartitionedRelease | TakeoverDelay::Election(_)), .. })) => [
         with(no_faults, ends_sooner)
             .only(|run| !run.is_recurring()),
     ],

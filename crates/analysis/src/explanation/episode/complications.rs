@@ -4,7 +4,7 @@
 use locksim_model::activity::Activity;
 use locksim_model::causes::{FaultId, LeasePeriod, ObservedFault};
 use locksim_model::event::{LockEndReason, MessageTopic};
-use locksim_model::{EventKind, FaultKind, RenewalPolicy, Target, Time};
+use locksim_model::{EventKind, RenewalPolicy, Time};
 
 use super::restart;
 use crate::assumption::hides_server;
@@ -134,7 +134,8 @@ impl EpisodeFaults<'_> {
         add_streaks(MessageTopic::Release, tenure.span.from, role);
         self.add_release_pauses(holder);
         self.add_lease_restarts(holder);
-        self.add_own_clock_jumps(holder);
+        let jumps = holder.prolonging_jumps();
+        self.list.extend(jumps.map(|jump| (jump.id, Some(FaultRole::ProlongsLock))));
 
         for exit in causes.effects().filter(|observed| observed.fault.kind.ends_process()) {
             self.add_exit(holder, exit);
@@ -198,23 +199,6 @@ impl EpisodeFaults<'_> {
             if tenure == holder.tenure && !(is_lost && last == Some(id)) {
                 self.list.push((id, Some(FaultRole::ProlongsLock)));
             }
-        }
-    }
-
-    /// Adds the jumps of the holder's clock, if it has stored a later time of expiry because of them.
-    fn add_own_clock_jumps(&mut self, holder: &Holder) {
-        let Holder { run, client, tenure, .. } = *holder;
-        if let Some(period) = tenure.end.and_then(|end| end.period)
-            && run.setup().profile().uses_client_clocks()
-            && tenure.end_reason == Some(LockEndReason::Expired)
-            && tenure.span.to.since(period.until) >= MIN_REPORTED_DELAY
-        {
-            let jumps = run.trace.causes.effects().filter(|jump| {
-                (jump.fault.kind, jump.fault.target)
-                    == (FaultKind::ClockJump, Target::Client(client))
-                    && jump.span.from <= period.lease.from
-            });
-            self.list.extend(jumps.map(|jump| (jump.id, Some(FaultRole::ProlongsLock))));
         }
     }
 

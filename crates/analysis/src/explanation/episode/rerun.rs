@@ -151,14 +151,16 @@ impl ChainBuilder<'_> {
         with.max(without).saturating_sub(with.min(without)) >= MIN_REPORTED_DELAY
     }
 
-    /// Returns whether `fault` hits a candidate during the longest time without a leader, which is much
-    /// shorter in the `rerun` without it. Removing any fault can change a waiter's backoff a little.
+    /// Returns whether `fault` hits a candidate during the longest time without a leader, who takes over
+    /// much sooner in the `rerun` without it. Removing any fault can change another waiter's backoff.
     fn prolongs_downtime(&self, fault: &ObservedFault, rerun: &Run) -> bool {
         let client = fault.fault.target.client();
         self.downtime.is_some_and(|Downtime { span, .. }| {
             let longest = rerun.gaps_in_work().iter().map(Interval::duration).max();
             let saved = span.duration().saturating_sub(longest.unwrap_or_default());
+            let successor = rerun.tenures.iter().find(|tenure| span.from <= tenure.span.from);
             self.run.workload().is_leader()
+                && successor.map(|tenure| tenure.client) == client
                 && ends_with_election(self.run, *span)
                 && client.is_some_and(|client| !self.run.holds_lock(client, fault.span.from))
                 && fault.overlaps(span.from, span.to)

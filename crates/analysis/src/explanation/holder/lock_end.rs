@@ -1,5 +1,6 @@
 //! Explains why a lock ended before its holder was done with it, or without a release.
 
+use locksim_model::activity::Activity;
 use locksim_model::causes::{
     EndingFault, FaultId, LeasePeriod, LockEndCause, ObservedFault, SentWrite,
 };
@@ -9,7 +10,7 @@ use locksim_model::{Duration, Event, EventKind, Fault, FaultKind, RenewalPolicy,
 
 use super::{Fate, Holder};
 use crate::diagnosis::Cause;
-use crate::explanation::downtime::is_significant;
+use crate::explanation::downtime::{MIN_REPORTED_DELAY, is_significant};
 use crate::explanation::step::{
     ExpiryCause, ExpiryTimer, ExpiryTiming, LockEnd, LockHazard, NodeFailureTiming, ReleaseRetries,
     Step, StepKind,
@@ -96,7 +97,8 @@ impl Holder<'_> {
         if self.attempt.shut_down_at.is_some()
             && let Some(shutdown) = self.halt()
         {
-            return Some(self.ended(Some(shutdown), LockEnd::ReleasedAtShutdown));
+            let end = LockEnd::ReleasedAtShutdown(self.exit_delay());
+            return Some(self.ended(Some(shutdown), end));
         }
         if !self.run.setup().workload.releases_early() {
             return None;
@@ -105,6 +107,13 @@ impl Holder<'_> {
         let write = self.write_in_flight()?;
         let disruption = self.caused_by(write.fault.map(|id| self.fault(id)));
         Some(self.ended(disruption, LockEnd::ReleasedEarly))
+    }
+
+    /// Returns the kind of the pause or delay that keeps a holder which is shut down from exiting.
+    fn exit_delay(&self) -> Option<FaultKind> {
+        let last = self.run.trace.causes.activity_before(self.client, self.attempt.released_at?)?;
+        let kind = self.fault(last.fault?).fault.kind;
+        Some(kind).filter(|kind| matches!(kind, FaultKind::Pause | FaultKind::Delay))
     }
 
     /// Returns the step that explains why the key on one server was enough to lose the majority.
@@ -243,6 +252,10 @@ impl Holder<'_> {
         end: LockEndCause,
         period: LeasePeriod,
     ) -> Option<ExpiryTiming> {
+        if self.prolonging_jumps().next().is_some() {
+            return Some(ExpiryTiming::ClockAhead(self.tenure.span.to.since(period.until)));
+        }
+
         let profile = self.run.setup().profile();
         let has_stopped = matches!(
             cause,
@@ -272,6 +285,36 @@ impl Holder<'_> {
         None
     }
 
+    /// Returns what it means to the other clients that the holder never uses its lock.
+    fn disuse(&self) -> ExpiryCause {
+        let Holder { run, client, tenure, .. } = *self;
+        let is_waiting = |other| {
+            let mut activities = run.trace.causes.activities_in(other, tenure.span);
+            other != client && activities.any(|span| matches!(span.activity, Activity::Waiting(_)))
+        };
+        if tenure.span.duration().is_zero() {
+            ExpiryCause::SpentInQueue
+        } else if run.workload().is_scheduled() || run.setup().client_ids().any(is_waiting) {
+            ExpiryCause::Unused
+        } else {
+            ExpiryCause::Unwanted
+        }
+    }
+
+    /// Returns the jumps of the holder's clock, if it has stored a later time of expiry because of them.
+    pub fn prolonging_jumps(&self) -> impl Iterator<Item = &ObservedFault> {
+        let Holder { run, client, tenure, .. } = *self;
+        let period = tenure.end.and_then(|end| end.period).filter(|period| {
+            run.setup().profile().uses_client_clocks()
+                && tenure.end_reason == Some(LockEndReason::Expired)
+                && tenure.span.to.since(period.until) >= MIN_REPORTED_DELAY
+        });
+        run.trace.causes.effects().filter(move |jump| {
+            (jump.fault.kind, jump.fault.target) == (FaultKind::ClockJump, Target::Client(client))
+                && period.is_some_and(|period| jump.span.from <= period.lease.from)
+        })
+    }
+
     /// Explains the expiry of a lock that its holder does not use. `failure` has stopped its renewals.
     fn abandonment(&self, period: LeasePeriod, failure: Option<&ObservedFault>) -> Lapse {
         let event = self.tenure.event;
@@ -296,10 +339,9 @@ impl Holder<'_> {
             (None, Some(_)) if attempt.released_at.is_none() => (exit, ExpiryCause::NotReleased),
             _ if !self.is_used() => {
                 let grant = obstacle(MessageTopic::Grant).or(obstacle(MessageTopic::Notification));
-                let is_spent = self.tenure.span.from == self.tenure.span.to;
                 return (
                     self.caused_by(grant.or(failure).or(obstacle(MessageTopic::Request))),
-                    if is_spent { ExpiryCause::SpentInQueue } else { ExpiryCause::Unused },
+                    self.disuse(),
                 );
             }
             (Some(fault), _) => {

@@ -28,6 +28,13 @@ impl VerdictWriter<'_> {
             expires += &format!(" on all {} servers", spell_number(self.setup.servers().into()));
         }
 
+        if let Some(ExpiryTiming::ClockAhead(time)) = timer.timing {
+            let time = format_approx(time);
+            expires += &format!(
+                ". That takes {time} longer, because {holder}’s clock was ahead when it stored the expiry time"
+            );
+        }
+
         let service = self.service.name;
         let reason = self.lapse(holder, cause, timer);
         let runs_next_job =
@@ -69,7 +76,7 @@ impl VerdictWriter<'_> {
             (Silenced(kind), ..) if is_outage(kind) => {
                 format!("{reason}, so {holder}’s {lease} lease is gone before the outage ends")
             }
-            (NotReleased | ExitBeforeGrant, ..) => {
+            (NotReleased | ExitBeforeGrant | Unwanted, ..) => {
                 format!("{reason}, so it stays held until {expires}")
             }
             (NotRenewed | SlowRelease, ..) => format!("{reason} when {expires}"),
@@ -84,7 +91,7 @@ impl VerdictWriter<'_> {
         };
 
         match timer.timing {
-            None => step,
+            None | Some(ExpiryTiming::ClockAhead(_)) => step,
             Some(ExpiryTiming::Remainder(time)) => format!(
                 "{step}. That takes another {}, because the lease runs from {holder}’s last contact with {}",
                 format_approx(time),
@@ -174,7 +181,7 @@ impl VerdictWriter<'_> {
                 "{holder} defers its release for a minimum hold of {}",
                 format_duration(self.setup.workload.min_hold())
             ),
-            Unused => format!("{holder} does not learn in time that it has the lock"),
+            Unused | Unwanted => format!("{holder} does not learn in time that it has the lock"),
             SpentInQueue => {
                 format!("{holder}’s lease runs out in the queue, so the lock moves on at once")
             }

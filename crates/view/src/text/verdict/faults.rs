@@ -18,10 +18,6 @@ use crate::text::phrases::{format_duration, join_clauses, spell_number};
 impl VerdictWriter<'_> {
     /// Says that a further fault occurs, and what it does to its episode.
     pub(super) fn complication(&self, fault: &ObservedFault, role: Option<FaultRole>) -> String {
-        let mut told = self.episodes.faults();
-        let is_repeat = told.any(|other| {
-            other.event < fault.event && other.fault.has_same_kind_and_target(&fault.fault)
-        });
         let own = |holder, request| match fault.fault.target {
             Target::Client(client) | Target::Connection(client, _) if client == holder => {
                 format!("its {request}")
@@ -69,14 +65,27 @@ impl VerdictWriter<'_> {
                 format!(", which will hold up {}", own(waiter, "request for the lock"))
             }
             Some(FaultRole::MissesJob(job)) => format!(", so it cannot start job {job} in time"),
-            Some(FaultRole::StallsHolder) if is_repeat => String::new(),
+            Some(FaultRole::StallsHolder) if self.is_repeat(fault) => String::new(),
             Some(FaultRole::StallsHolder) => " while it holds the lock".into(),
             Some(FaultRole::StallsLeader) => ", which holds up the work".into(),
             Some(FaultRole::DropsStaleCopy) => ", so it never writes its stale copy".into(),
             Some(FaultRole::EndsWait) => " before it has acquired the lock".into(),
         };
-        let again = if is_repeat && !fault.fault.restarts_client() { " again" } else { "" };
-        self.observed_fault(fault) + again + &effect
+        self.further_fault(fault) + &effect
+    }
+
+    /// Returns whether a step has named an earlier fault of the same kind and target.
+    fn is_repeat(&self, fault: &ObservedFault) -> bool {
+        self.episodes.faults().any(|other| {
+            other.event < fault.event && other.fault.has_same_kind_and_target(&fault.fault)
+        })
+    }
+
+    /// Describes a fault so that it cannot be taken for one that a step has named.
+    fn further_fault(&self, fault: &ObservedFault) -> String {
+        let has_own_ending = fault.fault.restarts_client() || !self.in_all(fault).is_empty();
+        let again = if self.is_repeat(fault) && !has_own_ending { " again" } else { "" };
+        self.observed_fault(fault) + again
     }
 
     /// Returns the clauses which say that a run would have an outcome, and that it would not.
@@ -185,10 +194,9 @@ impl VerdictWriter<'_> {
     /// Returns the two halves of the sentence about a harmless fault: the fault, and the reason.
     fn harmless_fault(&self, fault: &HarmlessFault) -> (String, String) {
         match *fault {
-            HarmlessFault::Survived(observed, reason) => (
-                self.observed_fault(&observed),
-                format!(", but {}", self.reason(&observed, reason)),
-            ),
+            HarmlessFault::Survived(observed, reason) => {
+                (self.further_fault(&observed), format!(", but {}", self.reason(&observed, reason)))
+            }
             HarmlessFault::Shifts(observed, reason, shift) => {
                 let (subject, reason) =
                     self.harmless_fault(&HarmlessFault::Survived(observed, reason));

@@ -28,7 +28,7 @@ impl VerdictWriter<'_> {
     }
 
     /// Returns the words that mark a duration as the total of several faults, if it is.
-    fn in_all(&self, observed: &ObservedFault) -> &'static str {
+    pub(super) fn in_all(&self, observed: &ObservedFault) -> &'static str {
         let sharing = self.run.trace.causes.faults.iter().filter(|other| other.id == observed.id);
         let timed = sharing.filter(|other| other.fault.extent.duration().is_some());
         if timed.count() > 1 && observed.span.to != NEVER { " in all" } else { "" }
@@ -369,14 +369,23 @@ impl VerdictWriter<'_> {
             LockEnd::ReleasedEarly => {
                 format!("{holder} releases the lock before its write is committed")
             }
-            LockEnd::ReleasedAtShutdown
+            LockEnd::ReleasedAtShutdown(Some(FaultKind::Pause)) => {
+                format!("{holder} can exit only after the pause, and then releases the lock")
+            }
+            LockEnd::ReleasedAtShutdown(Some(_)) => {
+                format!(
+                    "{holder} first waits for the reply to its {}, and then releases the lock",
+                    self.write_noun()
+                )
+            }
+            LockEnd::ReleasedAtShutdown(None)
                 if self.setup.profile().expires() && !self.run.workload().is_scheduled() =>
             {
                 format!(
                     "{holder} releases the lock as it exits, so nobody has to wait for its lease to expire"
                 )
             }
-            LockEnd::ReleasedAtShutdown => format!("{holder} releases the lock as it exits"),
+            LockEnd::ReleasedAtShutdown(None) => format!("{holder} releases the lock as it exits"),
         }
     }
 

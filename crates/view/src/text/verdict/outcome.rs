@@ -305,6 +305,10 @@ impl VerdictWriter<'_> {
             (Some(TakeoverDelay::PartitionedRelease), _) => format!(
                 "{predecessor}’s release gets through only after the partition heals. Then {who}"
             ),
+            (Some(TakeoverDelay::Election(time)), _) => format!(
+                "{predecessor}’s release gets through only after the failover, which takes {}. Then {who}",
+                format_approx(time)
+            ),
             (Some(TakeoverDelay::BlockedRelease), wait) => release(wait),
             (Some(TakeoverDelay::SuspendedLease), wait) => format!(
                 "{backend} expires no lease while it is down. {}",
