@@ -61,6 +61,13 @@ fn describes(run: &Run, step: &Step) -> bool {
         StepKind::LockEnd(holder, end) => {
             matches!(kind, E::LockEnded { client, reason } if client == holder && ends_by(end, reason))
         }
+        // A lease that has expired before a pause is told with that pause.
+        StepKind::LockKept(holder, Protection::NotRevoked { .. })
+            if matches!(kind, E::Paused { .. }) =>
+        {
+            let expired_at = run.attempt_at(holder, event.at).lease_expired_at;
+            is_by(holder) && expired_at.is_some_and(|at| at < event.at)
+        }
         StepKind::LockKept(holder, protection) | StepKind::LockStuck(holder, protection) => {
             shows(protection, kind)
                 && event.client().is_none_or(|client| {
@@ -234,7 +241,12 @@ fn steps_are_in_the_order_of_time_and_point_to_their_events() {
     let suspended = resolve_query(
         "service=consul&workload=leader&scenario=custom&lease=15&work=3&faults=outage:service:2.8:18,delay:A-storage:4:30",
     );
-    let listed = [tie, reacquired, suspended].map(|run| *run.params());
+    // B's lease expires before its pause begins.
+    let overdue = resolve_query(
+        "service=kubernetes&scenario=custom&storage=conditional&renew=off&work=8.291&seed=2869347250\
+         &faults=jump:redis1:1.5:0.622,pause:B:10.5:10",
+    );
+    let listed = [tie, reacquired, suspended, overdue].map(|run| *run.params());
     let played = sample(played_setups()).take(sweep::input_count(1_000));
     let restarts = sample(restart_setups()).take(sweep::input_count(1_000));
     for params in sample(any_setups())

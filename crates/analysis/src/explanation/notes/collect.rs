@@ -7,7 +7,7 @@ use locksim_model::event::{AbortReason, LockEndReason, Period};
 use locksim_model::protocol::{Protocol, RenewMode};
 use locksim_model::{
     ClientId, Duration, EventKind, Extent, Fault, FaultKind, Interval, Outcome, OutcomeClass,
-    Property, RunEndReason, StorageCheckKind, Trace,
+    Property, RunEndReason, Start, StorageCheckKind, Trace,
 };
 use locksim_params::library::LibraryId;
 use locksim_params::{Key, RenewalChoice, Resolved, Scenario, schema};
@@ -177,17 +177,27 @@ impl Notes<'_> {
 
     /// Returns the settings among `causes` that do more than move the run under its faults.
     fn needed_settings(&self, causes: &[Cause]) -> Vec<&'static Key> {
-        // Work within the lease matters only because several faults would hit other moments of less.
-        let is_work_incidental = self.run.has_several_faults()
-            && self.run.params().work < self.run.setup().granted_lease();
         let setting = |cause: &Cause| match *cause {
-            Cause::Setting(key) if key == &schema::WORK && is_work_incidental => None,
+            Cause::Setting(key) if key == &schema::WORK && self.is_work_incidental() => None,
             Cause::Setting(key) if self.builder.is_needed(*cause, &self.episodes.worst) => {
                 Some(key)
             }
             _ => None,
         };
         causes.iter().filter_map(setting).collect()
+    }
+
+    /// Returns whether the work matters only because several faults with fixed starts would hit other
+    /// moments of less. It is then within the lease, and violates nothing by itself.
+    fn is_work_incidental(&self) -> bool {
+        let run = self.run;
+        let needs_fault = |violation: &DiagnosedViolation| {
+            violation.causes.iter().chain(&violation.conditions).any(Cause::is_fault)
+        };
+        run.has_several_faults()
+            && run.chosen_faults().all(|chosen| matches!(chosen.fault.start, Start::At(_)))
+            && self.builder.diagnosis.violations.iter().all(needs_fault)
+            && run.params().work < run.setup().granted_lease()
     }
 
     /// Adds what the chain leaves out about the violation that it explains.

@@ -225,6 +225,12 @@ fn every_cause_and_violation_is_in_a_step_or_a_note() {
         // The period causes only missed jobs, which a real Laravel server would run.
         "library=laravel&scenario=partition&lease=1.75&pause=0.623&work=2&every=1.5&hold=2.25\
          &unlock=early&latency=250&seed=4097938122&tries=33&max-wait=1.627&worst-backoff=on",
+        // Work that is shorter than the lease is a cause without the faults too.
+        "library=curator&scenario=custom&lease=0.75&renew=off&abort=on&retry-work=on&work=0.75&tick=2.35\
+         &faults=forget:service:acquired~0.902869:4.8146,jump:redis1:acquired~1:11.25&max-session=0.989203",
+        // A fault that starts after the read moves with the work.
+        "service=postgres&scenario=custom&storage=conditional&retry-work=on&work=300\
+         &faults=split:A:read~0.645893,failover:service:4.015",
     ];
     let regressions = regressions.map(|query| *locksim_test_support::resolve_query(query).params());
     let mut causes = 0;
