@@ -369,23 +369,25 @@ impl VerdictWriter<'_> {
             LockEnd::ReleasedEarly => {
                 format!("{holder} releases the lock before its write is committed")
             }
-            LockEnd::ReleasedAtShutdown(Some(FaultKind::Pause)) => {
+            LockEnd::ReleasedAtShutdown(delay) => self.release_at_shutdown(holder, delay),
+        }
+    }
+
+    fn release_at_shutdown(&self, holder: ClientId, delay: Option<FaultKind>) -> String {
+        match delay {
+            Some(FaultKind::Pause) => {
                 format!("{holder} can exit only after the pause, and then releases the lock")
             }
-            LockEnd::ReleasedAtShutdown(Some(_)) => {
-                format!(
-                    "{holder} first waits for the reply to its {}, and then releases the lock",
-                    self.write_noun()
-                )
-            }
-            LockEnd::ReleasedAtShutdown(None)
-                if self.setup.profile().expires() && !self.run.workload().is_scheduled() =>
-            {
+            Some(_) => format!(
+                "{holder} first waits for the reply to its {}, and then releases the lock",
+                self.write_noun()
+            ),
+            None if self.setup.profile().expires() && !self.run.workload().is_scheduled() => {
                 format!(
                     "{holder} releases the lock as it exits, so nobody has to wait for its lease to expire"
                 )
             }
-            LockEnd::ReleasedAtShutdown(None) => format!("{holder} releases the lock as it exits"),
+            None => format!("{holder} releases the lock as it exits"),
         }
     }
 
