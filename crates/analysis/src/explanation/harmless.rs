@@ -5,6 +5,7 @@ use locksim_model::event::{LockEndReason, MessageTopic};
 use locksim_model::{ClientId, EventKind, Fault, FaultKind, OutcomeClass, Start, Target};
 
 use super::chain::ChainBuilder;
+use super::downtime::MIN_REPORTED_DELAY;
 use super::episode::{Episodes, Influence};
 use super::headline::Headline;
 use super::holder::{Holder, affects};
@@ -92,6 +93,13 @@ impl ChainBuilder<'_> {
         let active = episodes.unexplained_faults(self.run).map(classify);
         let inactive = self.run.inactive_faults().into_iter().map(|fault| self.inactive(fault));
         active.chain(inactive).collect()
+    }
+
+    /// Returns whether the duration that `headline` states is noticeably different without `fault`.
+    fn changes_duration(&self, fault: &ObservedFault, headline: &Headline) -> bool {
+        let measure = |run| headline.measure(run).unwrap_or_default();
+        let [with, without] = [self.run, self.without(fault.id)].map(measure);
+        with.max(without).saturating_sub(with.min(without)) >= MIN_REPORTED_DELAY
     }
 
     /// Returns the faults of a built-in scenario that the verdict would otherwise seem to ignore.

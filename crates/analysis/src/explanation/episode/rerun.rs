@@ -12,7 +12,6 @@ use crate::diagnosis::{Cause, hit_holder, is_violated, rerun_without, shifted_fa
 use crate::explanation::chain::ChainBuilder;
 use crate::explanation::downtime::{Downtime, MIN_REPORTED_DELAY, ends_with_election};
 use crate::explanation::ending::unguarded_write;
-use crate::explanation::headline::Headline;
 use crate::explanation::step::FaultRole;
 use crate::run::{NEVER, Run};
 
@@ -31,7 +30,7 @@ pub(in crate::explanation) enum Influence {
 
 impl ChainBuilder<'_> {
     /// Returns the run without the faults that share the effect `id`.
-    fn without(&self, id: FaultId) -> &Run {
+    pub(in crate::explanation) fn without(&self, id: FaultId) -> &Run {
         let index = self.faults.iter().position(|fault| fault.id == id).unwrap_or_default();
         self.reruns[index].get_or_init(|| self.rerun(self.sharing(id)))
     }
@@ -138,17 +137,6 @@ impl ChainBuilder<'_> {
         let with = self.rerun(shifted.clone());
         let without = self.rerun(shifted.chain(self.sharing(fault.id)));
         ends_alike(&with, &without) && details(&with) == details(&without)
-    }
-
-    /// Returns whether the duration that `headline` states is noticeably different without `fault`.
-    pub(in crate::explanation) fn changes_duration(
-        &self,
-        fault: &ObservedFault,
-        headline: &Headline,
-    ) -> bool {
-        let measure = |run| headline.measure(run).unwrap_or_default();
-        let [with, without]: [Duration; 2] = [self.run, self.without(fault.id)].map(measure);
-        with.max(without).saturating_sub(with.min(without)) >= MIN_REPORTED_DELAY
     }
 
     /// Returns whether `fault` hits a candidate during the longest time without a leader, who takes over
