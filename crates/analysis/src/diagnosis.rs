@@ -236,10 +236,11 @@ pub fn shifts_faults(
     faults: &[ObservedFault],
     budget: &StepBudget,
 ) -> bool {
-    timed_faults(run, faults).next().is_some() && {
-        let rerun = Trace::with_budget(&rerun_without(&run.resolved, &run.trace, causes), budget);
-        shifted_faults(run, &rerun, faults).next().is_some()
+    if timed_faults(run, faults).next().is_none() {
+        return false;
     }
+    let rerun = Trace::with_budget(&rerun_without(&run.resolved, &run.trace, causes), budget);
+    shifted_faults(run, &rerun, faults).next().is_some()
 }
 
 /// Iterates over the faults that are [shifted](shifts_faults) in `rerun`.

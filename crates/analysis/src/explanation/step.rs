@@ -315,7 +315,7 @@ pub enum ExpiryCause {
     Unused,
     /// The holder never learned of the grant in time, but no other client is waiting.
     Unwanted,
-    /// The holder's lease runs out while it waits, so the lock is granted and lost at the same moment.
+    /// The holder's lease expires while it waits, so the lock is granted and lost at the same moment.
     SpentInQueue,
 }
 

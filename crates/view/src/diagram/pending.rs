@@ -7,7 +7,7 @@ use locksim_params::{Resolved, Scenario};
 
 use super::scene::{Placement, Scene, SceneSpec, Verdicts, quick_verdict};
 use super::timeline::ComparedRun;
-use crate::text::Verdict;
+use crate::text::{Verdict, built_in_verdict, verdict};
 
 /// The maximum number of steps that [`Scene::try_quick`] simulates across all of a scene's runs.
 pub(super) const QUICK_SCENE_MAX_STEPS: u64 = 30_000;
@@ -19,7 +19,7 @@ impl Scene {
         if spec.played_from.is_some() {
             return Scene::try_with(spec, placement, |_| Some(Verdict::pending()));
         }
-        Scene::try_with(spec, placement, |run| quick_verdict(run, explain_within))
+        Scene::try_with(spec, placement, |run| quick_verdict(run, explain_within, verdict))
     }
 
     /// Returns the scene like [`Scene::try_quick`], but without the code that explains a custom run,
@@ -34,7 +34,9 @@ impl Scene {
         {
             return Scene::try_with(spec, placement, |_| Some(Verdict::pending()));
         }
-        Scene::try_with(spec, placement, |run| quick_verdict(run, explain_built_in_within))
+        Scene::try_with(spec, placement, |run| {
+            quick_verdict(run, explain_built_in_within, built_in_verdict)
+        })
     }
 
     fn try_with(

@@ -143,12 +143,13 @@ fn full_verdict(run: &Run) -> Verdict {
 pub(super) fn quick_verdict(
     run: &Run,
     explain: fn(&Run, &StepBudget) -> Option<Explanation>,
+    word: fn(&Run, &Explanation) -> Verdict,
 ) -> Option<Verdict> {
     if run.is_client_view {
         return Some(client_view_verdict(run));
     }
     let explanation = explain(run, &StepBudget::of(QUICK_VERDICT_MAX_STEPS))?;
-    Some(verdict(run, &explanation))
+    Some(word(run, &explanation))
 }
 
 /// Where a scene is displayed, which determines the space available to its diagram.

@@ -76,6 +76,20 @@ pub(super) fn fault_noun(kind: FaultKind) -> &'static str {
     }
 }
 
+/// Returns the noun for the start of a fault, where [`fault_noun`] is that for its duration.
+pub(super) fn event_noun(kind: FaultKind) -> &'static str {
+    match kind {
+        FaultKind::Crash => "crash",
+        FaultKind::Shutdown => "shutdown",
+        FaultKind::MessageLoss => "loss",
+        FaultKind::ClockJump | FaultKind::ClockRollback => "clock change",
+        FaultKind::SplitBrain => "stay on the old primary",
+        FaultKind::Revoke => "revocation",
+        FaultKind::ReleaseFailure => "failing release",
+        kind => fault_noun(kind),
+    }
+}
+
 /// Describes a point in a client's job, such as "just before A writes".
 pub fn anchor_clause(client: ClientId, anchor: Anchor) -> String {
     match anchor {

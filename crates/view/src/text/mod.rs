@@ -59,4 +59,5 @@ pub use summary::{
     short_scenario_suffix, workload_note,
 };
 pub(crate) use summary::{full_sentence, run_title, short_sentence};
+pub(crate) use verdict::built_in_verdict;
 pub use verdict::{Verdict, VerdictStep, client_view_verdict, loss_threshold_verdict, verdict};

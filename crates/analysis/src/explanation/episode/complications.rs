@@ -4,7 +4,7 @@
 use locksim_model::activity::Activity;
 use locksim_model::causes::{FaultId, LeasePeriod, ObservedFault};
 use locksim_model::event::{LockEndReason, MessageTopic};
-use locksim_model::{EventKind, RenewalPolicy, Time};
+use locksim_model::{EventKind, FaultKind, RenewalPolicy, Time};
 
 use super::restart;
 use crate::assumption::hides_server;
@@ -134,8 +134,10 @@ impl EpisodeFaults<'_> {
         add_streaks(MessageTopic::Release, tenure.span.from, role);
         self.add_release_pauses(holder);
         self.add_lease_restarts(holder);
-        let jumps = holder.prolonging_jumps();
-        self.list.extend(jumps.map(|jump| (jump.id, Some(FaultRole::ProlongsLock))));
+        if holder.clock_lead().is_some() {
+            let jumps = holder.clock_changes(FaultKind::ClockJump);
+            self.list.extend(jumps.map(|jump| (jump.id, Some(FaultRole::ProlongsLock))));
+        }
 
         for exit in causes.effects().filter(|observed| observed.fault.kind.ends_process()) {
             self.add_exit(holder, exit);

@@ -24,7 +24,7 @@ pub(in crate::explanation) enum Influence {
     Timing,
     /// The run ends in the same way without it, but its candidate takes over much sooner.
     Downtime,
-    /// The other faults hit the same holders without it, and the run then has this class.
+    /// It matters whatever the other faults hit, and the run without it has this class.
     Direct(OutcomeClass),
 }
 
@@ -45,8 +45,8 @@ impl ChainBuilder<'_> {
         Run::from_trace(resolved, Trace::with_budget(&setup, self.budget))
     }
 
-    /// Returns whether a fault has `role` for the tenure at `index`. A role that says that something happens
-    /// later, or never, needs a rerun in which it happens sooner. Any other role only states a record.
+    /// Returns whether a fault has `role` for the tenure at `index`. A role that says that the lock ends or
+    /// moves on later, or that a write is dropped, needs a rerun that shows it. Any other states a record.
     pub(super) fn confirms(&self, id: FaultId, role: FaultRole, index: usize) -> bool {
         let tenure = &self.run.tenures[index];
         let (moment, least_delay): (fn(&Run, usize) -> Time, _) = match role {

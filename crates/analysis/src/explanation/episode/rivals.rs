@@ -42,9 +42,13 @@ impl EpisodeFaults<'_> {
                     }
                 }
 
-                // A request that is lost before the lock ends can still hang afterward.
+                // A request that is lost during the tenure can still hang afterward.
+                let held = tenure.map(|index| run.tenures[index].span);
                 let lost = run.failed_messages(run.attempt_at(client, at), MessageTopic::Request);
-                let lost = lost.filter(|streak| run.trace.causes[streak.fault].span.to <= ended_at);
+                let lost = lost.filter(|streak| {
+                    held.is_some_and(|held| held.from <= streak.last)
+                        && run.trace.causes[streak.fault].span.to <= ended_at
+                });
                 self.list
                     .extend(lost.map(|streak| (streak.fault, Some(FaultRole::DelaysHandover))));
             }

@@ -113,7 +113,15 @@ impl Holder<'_> {
     fn exit_delay(&self) -> Option<FaultKind> {
         let last = self.run.trace.causes.activity_before(self.client, self.attempt.released_at?)?;
         let kind = self.fault(last.fault?).fault.kind;
-        Some(kind).filter(|kind| matches!(kind, FaultKind::Pause | FaultKind::Delay))
+        match (last.activity, kind) {
+            (Activity::Paused, FaultKind::Pause) => Some(kind),
+            (Activity::Writing, FaultKind::Delay)
+                if self.attempt.shut_down_at < self.attempt.released_at =>
+            {
+                Some(kind)
+            }
+            _ => None,
+        }
     }
 
     /// Returns the step that explains why the key on one server was enough to lose the majority.
@@ -199,11 +207,13 @@ impl Holder<'_> {
 
     /// Returns the jump of the holder's own clock during its tenure, if its lease is timed by that clock.
     fn own_clock_jump(&self) -> Option<&ObservedFault> {
-        let jump = self.faults.iter().find(|ObservedFault { fault, span, .. }| {
+        if !self.run.setup().profile().uses_client_clocks() {
+            return None;
+        }
+        self.faults.iter().find(|ObservedFault { fault, span, .. }| {
             (fault.kind, fault.target) == (FaultKind::ClockJump, Target::Client(self.client))
                 && self.tenure.span.contains(span.from)
-        });
-        if self.run.setup().profile().uses_client_clocks() { jump } else { None }
+        })
     }
 
     /// Describes the timer that expires the lock: who runs it, what has restarted it, and when it fires.
@@ -252,8 +262,8 @@ impl Holder<'_> {
         end: LockEndCause,
         period: LeasePeriod,
     ) -> Option<ExpiryTiming> {
-        if self.prolonging_jumps().next().is_some() {
-            return Some(ExpiryTiming::ClockAhead(self.tenure.span.to.since(period.until)));
+        if let Some(lead) = self.clock_lead() {
+            return Some(ExpiryTiming::ClockAhead(lead));
         }
 
         let profile = self.run.setup().profile();
@@ -301,18 +311,31 @@ impl Holder<'_> {
         }
     }
 
-    /// Returns the jumps of the holder's clock, if it has stored a later time of expiry because of them.
-    pub fn prolonging_jumps(&self) -> impl Iterator<Item = &ObservedFault> {
-        let Holder { run, client, tenure, .. } = *self;
-        let period = tenure.end.and_then(|end| end.period).filter(|period| {
-            run.setup().profile().uses_client_clocks()
-                && tenure.end_reason == Some(LockEndReason::Expired)
-                && tenure.span.to.since(period.until) >= MIN_REPORTED_DELAY
-        });
-        run.trace.causes.effects().filter(move |jump| {
-            (jump.fault.kind, jump.fault.target) == (FaultKind::ClockJump, Target::Client(client))
-                && period.is_some_and(|period| jump.span.from <= period.lease.from)
+    /// Iterates over the changes of `kind` to the holder's clock before it last stores a time of expiry.
+    pub fn clock_changes(&self, kind: FaultKind) -> impl Iterator<Item = &ObservedFault> {
+        let period = self.tenure.end.and_then(|end| end.period);
+        self.run.trace.causes.effects().filter(move |change| {
+            (change.fault.kind, change.fault.target) == (kind, Target::Client(self.client))
+                && period.is_some_and(|period| change.span.from <= period.lease.from)
         })
+    }
+
+    /// Returns how much later the lock expires because the holder's clock is ahead, if that is noticeable.
+    pub fn clock_lead(&self) -> Option<Duration> {
+        if !self.run.setup().profile().uses_client_clocks()
+            || self.tenure.end_reason != Some(LockEndReason::Expired)
+        {
+            return None;
+        }
+
+        let [ahead, back] = [FaultKind::ClockJump, FaultKind::ClockRollback].map(|kind| {
+            let amounts =
+                self.clock_changes(kind).filter_map(|change| change.fault.extent.amount());
+            amounts.fold(Duration::ZERO, |sum, amount| sum + amount)
+        });
+        // The contender's clock can add to the delay, or cancel it.
+        let delay = self.tenure.span.to.since(self.tenure.end?.period?.until);
+        Some(ahead.saturating_sub(back).min(delay)).filter(|lead| *lead >= MIN_REPORTED_DELAY)
     }
 
     /// Explains the expiry of a lock that its holder does not use. `failure` has stopped its renewals.

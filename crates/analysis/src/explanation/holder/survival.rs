@@ -281,7 +281,7 @@ impl Holder<'_> {
                 .next()
                 .is_some()
         };
-        // A library that renews the lease stops once that is over by its own clock.
+        // A library that renews the lease stops once that has expired by its own clock.
         let is_small = change.fault.extent.amount() < Some(self.run.setup().granted_lease());
         let could_give_up = is_small && self.renewal_policy() != RenewalPolicy::Never;
         match (client == self.client, change.fault.kind) {

@@ -144,7 +144,7 @@ impl VerdictWriter<'_> {
                 format!("{holder}’s {renewer} has given up on the lock and no longer renews it")
             }
             OwnClock => format!(
-                "by that clock, the lease is already over. {holder}’s {renewer} therefore stops renewing it"
+                "by that clock, the lease has already expired. {holder}’s {renewer} therefore stops renewing it"
             ),
             ReplacedSession => format!(
                 "{holder}’s library has started a new session and renews only that, but the znode belongs to the old one"
@@ -183,7 +183,7 @@ impl VerdictWriter<'_> {
             ),
             Unused | Unwanted => format!("{holder} does not learn in time that it has the lock"),
             SpentInQueue => {
-                format!("{holder}’s lease runs out in the queue, so the lock moves on at once")
+                format!("{holder}’s lease expires in the queue, so the lock moves on immediately")
             }
         }
     }

@@ -1,5 +1,6 @@
 //! The verdict: the outcome of a run, the steps that lead to it, and notes.
 
+mod custom;
 mod expiry;
 mod faults;
 mod headline;
@@ -14,6 +15,7 @@ use locksim_analysis::explanation::{Episodes, Explanation, StepContent, StepKind
 use locksim_model::{Duration, Setup};
 use serde::{Deserialize, Serialize};
 
+use self::custom::CustomPart;
 use super::library::renewer_name;
 use super::names::{nowrap_duration, nowrap_units, sentence_case};
 use super::phrases::threshold_below;
@@ -107,6 +109,20 @@ impl fmt::Display for Verdict {
 
 /// Puts the explanation of a run into words.
 pub fn verdict(run: &Run, explanation: &Explanation) -> Verdict {
+    write_verdict(run, explanation, Some(custom::word))
+}
+
+/// Returns the [`verdict`] on a built-in scenario. A program that calls only this function does not
+/// contain the words for the user's own faults.
+pub(crate) fn built_in_verdict(run: &Run, explanation: &Explanation) -> Verdict {
+    write_verdict(run, explanation, None)
+}
+
+fn write_verdict(
+    run: &Run,
+    explanation: &Explanation,
+    word_custom: Option<CustomWording>,
+) -> Verdict {
     let Explanation { diagnosis, tone, episodes, notes, has_fencing_gap, .. } = explanation;
     let setup = run.setup();
     let writer = VerdictWriter {
@@ -115,6 +131,7 @@ pub fn verdict(run: &Run, explanation: &Explanation) -> Verdict {
         episodes,
         service: service_text(setup.service.kind()),
         renewer: renewer_name(run.params()),
+        word_custom,
     };
 
     let steps = episodes.numbered_steps().into_iter().map(|step| VerdictStep {
@@ -167,6 +184,8 @@ pub fn loss_threshold_verdict(duration: Duration, verdict: &Verdict) -> Verdict 
     }
 }
 
+type CustomWording = fn(&VerdictWriter, CustomPart) -> String;
+
 /// The context in which the parts of a verdict are worded.
 struct VerdictWriter<'a> {
     run: &'a Run,
@@ -175,9 +194,15 @@ struct VerdictWriter<'a> {
     service: &'static ServiceText,
     /// What renews a lease, as in "A’s *library*".
     renewer: &'static str,
+    /// What words the parts of a custom run, unless the run is known to have none.
+    word_custom: Option<CustomWording>,
 }
 
 impl VerdictWriter<'_> {
+    fn custom(&self, part: CustomPart) -> String {
+        self.word_custom.map_or_default(|word| word(self, part))
+    }
+
     /// Returns what a client sends to storage.
     fn write_noun(&self) -> &'static str {
         if self.run.workload().is_scheduled() { "email" } else { "write" }
@@ -191,7 +216,7 @@ impl VerdictWriter<'_> {
     fn numbered_step(&self, content: &StepContent) -> String {
         let (chain, parts) = match content {
             StepContent::Parts(chain, parts) => (chain, parts),
-            StepContent::Rest(faults) => return sentence(&self.remaining_faults(faults)),
+            StepContent::Rest(faults) => return sentence(&self.custom(CustomPart::Rest(faults))),
         };
         let sentences = parts.iter().enumerate().map(|(index, part)| {
             let is_sequel = index > 0 && matches!(part.kind, StepKind::Complication(..));
@@ -217,7 +242,7 @@ impl VerdictWriter<'_> {
         match *kind {
             StepKind::Fault(fault) => self.observed_fault(&fault),
             StepKind::Complication(fault, role) => self.complication(&fault, role),
-            StepKind::Restart(client, process) => self.restart(client, process),
+            StepKind::Restart(client, process) => self.custom(CustomPart::Restart(client, process)),
             StepKind::JobMissed(job) => format!(
                 "nobody retries job {job}, so its email is never {}",
                 self.missing_step(job..=job)

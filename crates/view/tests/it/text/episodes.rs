@@ -399,7 +399,7 @@ fn run_without_a_harmless_fault_has_the_same_outcome() {
             let context = format!("{:?} in {}", observed.fault, query_string(run.params()));
             let [with, without] = [&run, &rerun].map(|run| {
                 let writers = run.accepted_writes.iter().map(|accepted| accepted.write.client);
-                let updates = BTreeSet::from_iter(writers.filter(|_| !run.is_recurring()));
+                let updates = if run.is_recurring() { BTreeSet::new() } else { writers.collect() };
                 let class = run.trace.outcome.class();
                 (class.is_violation().then_some(class), run.trace.outcome.missed, updates)
             });
