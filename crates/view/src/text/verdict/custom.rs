@@ -48,9 +48,9 @@ impl VerdictWriter<'_> {
             _ => format!("{holder}’s {request}"),
         };
         match role {
-            // Every run can have the others among these, so `complication` words them.
-            FaultRole::SurroundsHandover
-            | FaultRole::StallsLeader
+            FaultRole::SurroundsHandover => String::new(),
+            // A built-in scenario can have these too, so `complication` words them.
+            FaultRole::StallsLeader
             | FaultRole::DropsStaleCopy
             | FaultRole::EndsJob
             | FaultRole::EndsWait => String::new(),
@@ -170,7 +170,7 @@ impl VerdictWriter<'_> {
     fn custom_reason(&self, observed: &ObservedFault, reason: HarmlessReason) -> String {
         let write = self.write_noun();
         match reason {
-            // Every run can have these, so `reason` words them.
+            // A built-in scenario can have these too, so `reason` words them.
             HarmlessReason::NoHolder | HarmlessReason::NotHolder(_) => String::new(),
             HarmlessReason::Protected(holder, protection) => self.protection(holder, protection),
             HarmlessReason::WithinLease => {
