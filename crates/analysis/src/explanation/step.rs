@@ -126,6 +126,8 @@ pub enum FaultRole {
     ChangesOutcome,
     /// It stops a holder before its lock ends.
     StallsHolder,
+    /// It stops a holder until its lease has expired, although another fault ends the lock sooner.
+    OutlastsLease,
     /// It stops a leader that keeps its lock.
     StallsLeader,
     /// It ends a process that has lost the lock, and would have written its stale copy.

@@ -26,6 +26,17 @@ impl Run {
         effects.into_iter().flatten()
     }
 
+    /// Returns whether a [chosen fault](Self::chosen_faults) has ended the process of `holder` by the time
+    /// that `client` asks for the lock in vain for the job of `period`.
+    pub fn is_lock_left_behind(&self, holder: ClientId, client: ClientId, period: Period) -> bool {
+        let mut attempts = self.attempts();
+        let skip = attempts.find(|attempt| (attempt.id, attempt.period) == (client, Some(period)));
+        self.params().scenario == Scenario::Custom
+            && skip.and_then(|skip| skip.requested_at).is_some_and(|at| {
+                self.attempt_at(holder, at).exited_at().is_some_and(|exit| exit <= at)
+            })
+    }
+
     /// Returns whether more than one of the [chosen faults](Self::chosen_faults) takes effect.
     pub fn has_several_faults(&self) -> bool {
         self.chosen_faults().count() > 1

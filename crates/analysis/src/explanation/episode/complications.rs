@@ -300,10 +300,11 @@ impl EpisodeFaults<'_> {
         self.list.extend(stalls.filter_map(|activity| {
             let is_held = tenure.span.contains(activity.span.from);
             let is_process = matches!(activity.activity, Activity::Paused | Activity::Hung);
-            Some((
-                activity.fault?,
-                if is_held && is_process { Some(FaultRole::StallsHolder) } else { None },
-            ))
+            let is_fatal = activity.activity == Activity::Paused
+                && tenure.ending_fault().is_some()
+                && attempt.lease_expired_at.is_some_and(|at| activity.span.contains(at));
+            let role = if is_fatal { FaultRole::OutlastsLease } else { FaultRole::StallsHolder };
+            Some((activity.fault?, if is_held && is_process { Some(role) } else { None }))
         }));
 
         for write in holder.sent_writes() {

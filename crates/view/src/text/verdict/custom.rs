@@ -92,6 +92,7 @@ impl VerdictWriter<'_> {
             FaultRole::MissesJob(job) => format!(", so it cannot start job {job} in time"),
             FaultRole::StallsHolder if self.is_repeat(fault) => String::new(),
             FaultRole::StallsHolder => " while it holds the lock".into(),
+            FaultRole::OutlastsLease => ", which is enough for its lease to expire".into(),
         }
     }
 

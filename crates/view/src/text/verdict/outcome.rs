@@ -7,7 +7,7 @@ use locksim_analysis::explanation::{
 };
 use locksim_analysis::run::NEVER;
 use locksim_model::activity::Blocker;
-use locksim_model::event::SkipReason;
+use locksim_model::event::{Period, SkipReason};
 use locksim_model::protocol::Transport;
 use locksim_model::{ClientId, Duration, FaultKind, StorageCheckKind, Time};
 
@@ -49,7 +49,7 @@ impl VerdictWriter<'_> {
                 )
             }
             Rival::Skips { period, reason, blocker, missed, .. } => {
-                let cause = self.skip_cause(client, reason, blocker);
+                let cause = self.skip_cause(client, period, reason, blocker);
                 match (missed, blocker) {
                     (Missed::None, Some(SkipCause::Denied(Blocker::Holder(_)))) => format!(
                         "{client} skips job {period}, because {cause} when {client}’s timer fires"
@@ -138,12 +138,18 @@ impl VerdictWriter<'_> {
     fn skip_cause(
         &self,
         client: ClientId,
+        period: Period,
         reason: SkipReason,
         blocker: Option<SkipCause>,
     ) -> String {
         match (reason, blocker) {
             (_, Some(SkipCause::Denied(Blocker::Holder(holder)))) if holder == client => {
                 "its own lock is still held".into()
+            }
+            (_, Some(SkipCause::Denied(Blocker::Holder(holder))))
+                if self.run.is_lock_left_behind(holder, client, period) =>
+            {
+                format!("the lock that {holder} has left behind is still held")
             }
             (_, Some(SkipCause::Denied(Blocker::Holder(holder)))) => {
                 format!("{holder} still holds the lock")
