@@ -50,7 +50,11 @@ impl Chain {
     pub const MAX_STEPS: usize = 4;
 
     fn new(steps: impl IntoIterator<Item = Option<Step>>, tenure: Option<usize>) -> Chain {
-        let mut steps: Vec<Step> = steps.into_iter().flatten().collect();
+        Chain::of_steps(steps.into_iter().flatten().collect(), tenure)
+    }
+
+    // The code of a generic function is in the download once for each caller's type.
+    fn of_steps(mut steps: Vec<Step>, tenure: Option<usize>) -> Chain {
         steps.compact_sort_by_key(|step| step.event);
         // Faults that share an effect would read the same.
         steps.dedup_by(|one, other| {

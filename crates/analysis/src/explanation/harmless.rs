@@ -10,7 +10,7 @@ use super::episode::{Episodes, Influence};
 use super::headline::Headline;
 use super::holder::{Holder, affects};
 use super::step::Protection;
-use crate::diagnosis::Cause;
+use crate::diagnosis::{Cause, hit_holder};
 use crate::run::{NEVER, Run};
 
 /// A fault that costs no lock, update or job.
@@ -31,6 +31,8 @@ pub enum Shift {
     Outcome,
     /// The duration that the headline states.
     Duration,
+    /// Only what the other faults hit.
+    Targets,
 }
 
 /// The reason why a fault that takes effect is harmless.
@@ -86,6 +88,8 @@ impl ChainBuilder<'_> {
                 HarmlessFault::Shifts(*fault, reason, Shift::Outcome)
             } else if self.changes_duration(fault, headline) {
                 HarmlessFault::Shifts(*fault, reason, Shift::Duration)
+            } else if self.changes_targets(fault, episodes) {
+                HarmlessFault::Shifts(*fault, reason, Shift::Targets)
             } else {
                 HarmlessFault::Survived(*fault, reason)
             }
@@ -93,6 +97,14 @@ impl ChainBuilder<'_> {
         let active = episodes.unexplained_faults(self.run).map(classify);
         let inactive = self.run.inactive_faults().into_iter().map(|fault| self.inactive(fault));
         active.chain(inactive).collect()
+    }
+
+    /// Returns whether a fault that one of `episodes` names hits another holder, or none, without `fault`.
+    fn changes_targets(&self, fault: &ObservedFault, episodes: &Episodes) -> bool {
+        let rerun = &self.without(fault.id).trace;
+        episodes
+            .faults()
+            .any(|told| hit_holder(rerun, told.fault) != hit_holder(&self.run.trace, told.fault))
     }
 
     /// Returns whether the duration that `headline` states is noticeably different without `fault`.
@@ -167,7 +179,13 @@ impl ChainBuilder<'_> {
         {
             return HarmlessReason::Masked(holder.client, other.fault.kind);
         }
-        if let Some((_, tenure)) = run.prolonged_leases().find(|(id, _)| *id == observed.id) {
+        let needs_lease = holder.as_ref().is_none_or(|holder| {
+            run.workload().is_leader()
+                || run.writes_of(holder.attempt).all(|write| observed.span.to <= write.at)
+        });
+        if let Some((_, tenure)) = run.prolonged_leases().find(|(id, _)| *id == observed.id)
+            && needs_lease
+        {
             return HarmlessReason::RestartsLease(tenure.client);
         }
         if blocks_nothing(run, observed) {
@@ -306,6 +324,9 @@ fn reason_without_holder(run: &Run, observed: &ObservedFault) -> HarmlessReason 
     if run.presumed_holders(observed.span.from).all(|holder| holder != client)
         && run.attempts().any(|own| own.id == client && own.hold_ended_at <= observed.span.from)
     {
+        if run.waits(client, observed.span).next().is_some() {
+            return HarmlessReason::DelaysWaiter(client);
+        }
         return HarmlessReason::AlreadyStopped(client);
     }
     HarmlessReason::NoHolder

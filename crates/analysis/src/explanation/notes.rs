@@ -121,6 +121,8 @@ pub enum Note {
     NoClients,
     /// This client still holds the lock in its next attempt, and uses it again.
     ReusesLock(ClientId),
+    /// Storage accepts the single update of this client from two of its processes.
+    RepeatedUpdate(ClientId),
     /// The longest downtime, with the reasons for it that are not stated yet.
     Downtime(DowntimeNote),
     /// The simulation was stopped before the run had ended.
@@ -188,6 +190,7 @@ impl Note {
             | UnguardedWrite(_)
             | OldPrimaryWrite(_)
             | NeverResumes(_)
+            | RepeatedUpdate(_)
             | LuckyPool => Some(Priority::Highest),
             FencingGap | Stepdown(_) | SparedWaiter { .. } | Downtime(_) => Some(Priority::High),
             Rejection(_)

@@ -140,6 +140,7 @@ impl Note {
             Note::Assumption(assumption) => Topic::Assumption(*assumption),
             Note::Settings(_)
             | Note::HarmlessFaults(_)
+            | Note::RepeatedUpdate(_)
             | Note::SparedWaiter { .. }
             | Note::WithoutFaults(_)
             | Note::LongWorkAlone { .. }

@@ -41,6 +41,7 @@ pub(in crate::explanation) fn collect(
     notes.add_findings();
 
     notes.add_storage_results(headline);
+    notes.list.extend(repeated_update(run));
     if run.trace.outcome.lost_updates > 0 && fenced_reads_protect(&run.resolved, builder.budget) {
         notes.list.push(Note::FencingGap);
     }
@@ -553,6 +554,17 @@ fn unchecked_renewal(run: &Run) -> Option<Note> {
         }
         _ => None,
     })
+}
+
+/// Returns the note on the first update that a restart makes storage accept again.
+fn repeated_update(run: &Run) -> Option<Note> {
+    if run.is_recurring() {
+        return None;
+    }
+    let senders = || run.accepted_writes.iter().map(|accepted| accepted.write.sender());
+    let repeated = senders()
+        .find(|first| senders().any(|other| other.client == first.client && other != *first))?;
+    Some(Note::RepeatedUpdate(repeated.client))
 }
 
 fn stepdown_effect(run: &Run, budget: &StepBudget) -> StepdownEffect {

@@ -1,6 +1,8 @@
 //! The words that only the faults of a custom run lead to. They load with the code that explains those.
 
-use locksim_analysis::explanation::{FaultRole, HarmlessReason, NewProcess, ProcessStart, Shift};
+use locksim_analysis::explanation::{
+    FaultRole, HarmlessReason, NewProcess, ProcessStart, Protection, Shift,
+};
 use locksim_model::causes::ObservedFault;
 use locksim_model::{ClientId, FaultKind, OutcomeClass, RenewalPolicy, Target, WorkloadKind};
 
@@ -32,6 +34,9 @@ pub(super) fn word(writer: &VerdictWriter, part: CustomPart) -> String {
         CustomPart::Reason(fault, reason) => writer.custom_reason(fault, reason),
         CustomPart::Shift(Shift::Outcome) => {
             ". It still affects the outcome, because it changes what the clients are doing when the other faults hit".into()
+        }
+        CustomPart::Shift(Shift::Targets) => {
+            ". It still changes what the clients are doing when the other faults hit".into()
         }
         CustomPart::Shift(Shift::Duration) => {
             ". It still shifts later events, which changes the time in the headline".into()
@@ -173,6 +178,14 @@ impl VerdictWriter<'_> {
         match reason {
             // A built-in scenario can have these too, so `reason` words them.
             HarmlessReason::NoHolder | HarmlessReason::NotHolder(_) => String::new(),
+            HarmlessReason::Protected(holder, Protection::SmallClockError)
+                if let Some(rival) = observed.fault.target.client()
+                    && rival != holder =>
+            {
+                format!(
+                    "{rival} never asks for the lock when that would end {holder}’s lease early"
+                )
+            }
             HarmlessReason::Protected(holder, protection) => self.protection(holder, protection),
             HarmlessReason::WithinLease => {
                 format!(

@@ -114,6 +114,9 @@ impl VerdictWriter<'_> {
                 describe_assumption(*assumption) + " In a list of faults, that is the kind “forget”"
             }
             Note::Assumption(assumption) => return describe_assumption(*assumption),
+            Note::RepeatedUpdate(client) => format!(
+                "storage accepts {client}’s update again, because the new process does not know of the first write. A lock does not prevent that"
+            ),
             Note::ReusesLock(holder) => reuse_clause(*holder, self.run.workload()),
             Note::Truncated => format!(
                 "the run is truncated after {}",

@@ -285,6 +285,12 @@ impl VerdictWriter<'_> {
         match (takeover.delay, takeover.wait.map(format_approx)) {
             (None, None) => who,
             (None, Some(wait)) => format!("after waiting {wait}, {who}"),
+            // An earlier step can be about something that happens during the lock-delay.
+            (Some(TakeoverDelay::LockDelay), None)
+                if takeover.leaderless.is_some() && self.run.has_several_faults() =>
+            {
+                format!("a lock-delay of {lock_delay} begins when the lock ends, so {who}")
+            }
             (Some(TakeoverDelay::LockDelay), None) if takeover.leaderless.is_some() => {
                 format!("a lock-delay of {lock_delay} follows, so {who}")
             }
