@@ -115,7 +115,7 @@ impl VerdictWriter<'_> {
             }
             Note::Assumption(assumption) => return describe_assumption(*assumption),
             Note::RepeatedUpdate(client) => format!(
-                "storage accepts {client}’s update again, because the new process does not know of the first write. A lock does not prevent that"
+                "storage accepts {client}’s update again, because the new process does not know of the old one’s write. A lock does not prevent that"
             ),
             Note::ReusesLock(holder) => reuse_clause(*holder, self.run.workload()),
             Note::Truncated => format!(
