@@ -11,7 +11,7 @@ use super::headline::Headline;
 use super::holder::{Holder, affects};
 use super::step::Protection;
 use crate::diagnosis::{Cause, hit_holder};
-use crate::run::{NEVER, Run};
+use crate::run::{AcceptedWrite, NEVER, Run};
 
 /// A fault that costs no lock, update or job.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -64,6 +64,8 @@ pub enum HarmlessReason {
     NotHolder(ClientId),
     /// It hits a new process of this client, whose earlier process still holds the lock.
     OldProcess(ClientId),
+    /// It keeps its client from the next job, which another client runs.
+    OthersRunJob,
     /// It hits this holder after it has stopped working.
     AlreadyStopped(ClientId),
     /// No client that it affects is using the lock.
@@ -195,10 +197,27 @@ impl ChainBuilder<'_> {
             Some(holder) => reason_for_holder(run, observed, &holder),
             None => match held_up_release(run, observed) {
                 Some(client) => HarmlessReason::DelaysRelease(client),
-                None => reason_without_holder(run, observed),
+                None => match reason_without_holder(run, observed) {
+                    HarmlessReason::AlreadyWritten(_) | HarmlessReason::OldProcess(_)
+                        if is_covered_by_others(run, observed) =>
+                    {
+                        HarmlessReason::OthersRunJob
+                    }
+                    reason => reason,
+                },
             },
         }
     }
+}
+
+/// Returns whether another client runs the first job that is due during a fault of a client.
+fn is_covered_by_others(run: &Run, observed: &ObservedFault) -> bool {
+    let Some(job) = run.jobs.iter().find(|job| observed.span.contains(job.due)) else {
+        return false;
+    };
+    run.accepted_writes.iter().any(|AcceptedWrite { write, .. }| {
+        write.period == Some(job.period) && Some(write.client) != observed.fault.target.client()
+    })
 }
 
 /// Returns whether a fault is a partition or an outage during which no message fails.

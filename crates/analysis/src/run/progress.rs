@@ -222,7 +222,8 @@ impl Run {
     }
 
     /// Returns the intervals between two times in which a leader works. Unlike an idle interval, one of
-    /// them goes on while no candidate is running, and when a leader resumes that has lost its lock.
+    /// them goes on while no candidate is running, and when a leader resumes that has lost its lock, or
+    /// whose lease has expired for good.
     pub(crate) fn gaps_in_work(&self) -> Vec<Interval> {
         let mut tracker = OutcomeTracker::default();
         let mut gaps: Vec<Interval> = Vec::new();
@@ -235,7 +236,11 @@ impl Run {
             if let Some(client) = event.client()
                 && (is_election || matches!(event.kind, EventKind::Resumed | EventKind::HangEnded))
             {
-                deposed[client.index()] = !is_election && !self.holds_lock(client, event.at);
+                let attempt = self.attempt_at(client, event.at);
+                let has_lapsed = self.is_local_lease_expired(client, event.at)
+                    && attempt.renewals.last().is_none_or(|last| *last < event.at);
+                deposed[client.index()] =
+                    !is_election && (has_lapsed || !self.holds_lock(client, event.at));
             }
 
             if is_election {

@@ -218,6 +218,7 @@ impl VerdictWriter<'_> {
             HarmlessReason::RestartsLease(holder) => {
                 format!("{holder}’s lease restarts afterward")
             }
+            HarmlessReason::OthersRunJob => "another client runs the next job".into(),
             HarmlessReason::NoTraffic => "that blocks no message".into(),
             HarmlessReason::DelaysWaiter(waiter) => {
                 format!("{waiter} is only waiting for the lock then")
@@ -227,6 +228,12 @@ impl VerdictWriter<'_> {
             }
             HarmlessReason::AlreadyStopped(holder) => {
                 format!("{holder} has already stopped working")
+            }
+            HarmlessReason::NoBlockedRenewal(holder)
+                if matches!(observed.fault.target, Target::Connection(_, Some(_)))
+                    && self.setup.clients[holder].renewal == RenewalPolicy::Never =>
+            {
+                format!("{holder} needs only a majority of the servers")
             }
             HarmlessReason::NoBlockedRenewal(holder) => match self.setup.clients[holder].renewal {
                 RenewalPolicy::Never

@@ -239,8 +239,13 @@ fn intervals_with_workers(run: &Run, state: Workers) -> Vec<(Time, Time)> {
                 (span.client, span.kind) == (client, SpanKind::Pause)
                     && (belief.from..=at).contains(&span.to)
             });
-            let is_deposed =
-                pauses.next_back().is_some_and(|last| !has(client, SpanKind::Ownership, last.to));
+            let is_deposed = pauses.next_back().is_some_and(|last| {
+                let renewals = &run.attempt_at(client, last.to).renewals;
+                let has_lapsed =
+                    run.local_deadline(client, last.to).is_some_and(|end| end <= last.to)
+                        && renewals.iter().all(|at| *at < last.to);
+                has_lapsed || !has(client, SpanKind::Ownership, last.to)
+            });
             let mut activities = run.trace.causes.activities[client.index()].iter();
             let awaits_write = activities.any(|own| {
                 own.activity == Activity::Writing && own.fault.is_some() && own.span.contains(at)
