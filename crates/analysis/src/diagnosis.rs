@@ -249,8 +249,12 @@ pub(crate) fn shifted_faults(
     rerun: &Trace,
     faults: &[ObservedFault],
 ) -> impl Iterator<Item = Fault> {
-    timed_faults(run, faults)
-        .filter(|&fault| hit_holder(rerun, fault) != hit_holder(&run.trace, fault))
+    timed_faults(run, faults).filter(|&fault| is_shifted(run, rerun, fault))
+}
+
+/// Returns whether `fault` hits the work of another holder, or of none, in `rerun`.
+pub(crate) fn is_shifted(run: &Run, rerun: &Trace, fault: Fault) -> bool {
+    hit_holder(rerun, fault) != hit_holder(&run.trace, fault)
 }
 
 /// Iterates over those of `faults`, and of the faults that never take effect, that start at a fixed time.

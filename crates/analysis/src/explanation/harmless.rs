@@ -10,7 +10,7 @@ use super::episode::{Episodes, Influence};
 use super::headline::Headline;
 use super::holder::{Holder, affects};
 use super::step::Protection;
-use crate::diagnosis::{Cause, hit_holder};
+use crate::diagnosis::{Cause, is_shifted};
 use crate::run::{AcceptedWrite, NEVER, Run};
 
 /// A fault that costs no lock, update or job.
@@ -104,9 +104,7 @@ impl ChainBuilder<'_> {
     /// Returns whether a fault that one of `episodes` names hits another holder, or none, without `fault`.
     fn changes_targets(&self, fault: &ObservedFault, episodes: &Episodes) -> bool {
         let rerun = &self.without(fault.id).trace;
-        episodes
-            .faults()
-            .any(|told| hit_holder(rerun, told.fault) != hit_holder(&self.run.trace, told.fault))
+        episodes.faults().any(|told| is_shifted(self.run, rerun, told.fault))
     }
 
     /// Returns whether the duration that `headline` states is noticeably different without `fault`.

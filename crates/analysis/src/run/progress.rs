@@ -222,8 +222,8 @@ impl Run {
     }
 
     /// Returns the intervals between two times in which a leader works. Unlike an idle interval, one of
-    /// them goes on while no candidate is running, and when a leader resumes that has lost its lock, or
-    /// whose lease has expired for good.
+    /// them goes on while no candidate is running, and when a leader resumes that is
+    /// [deposed](Self::is_deposed).
     pub(crate) fn gaps_in_work(&self) -> Vec<Interval> {
         let mut tracker = OutcomeTracker::default();
         let mut gaps: Vec<Interval> = Vec::new();
@@ -236,11 +236,7 @@ impl Run {
             if let Some(client) = event.client()
                 && (is_election || matches!(event.kind, EventKind::Resumed | EventKind::HangEnded))
             {
-                let attempt = self.attempt_at(client, event.at);
-                let has_lapsed = self.is_local_lease_expired(client, event.at)
-                    && attempt.renewals.last().is_none_or(|last| *last < event.at);
-                deposed[client.index()] =
-                    !is_election && (has_lapsed || !self.holds_lock(client, event.at));
+                deposed[client.index()] = !is_election && self.is_deposed(client, event.at);
             }
 
             if is_election {
@@ -256,6 +252,12 @@ impl Run {
             }
         }
         gaps
+    }
+
+    /// Returns whether a leader has lost its lock by `at`, or has an expired lease that it never renews.
+    fn is_deposed(&self, client: ClientId, at: Time) -> bool {
+        let renews = self.attempt_at(client, at).renewals.last().is_some_and(|last| at <= *last);
+        !self.holds_lock(client, at) || (!renews && self.is_local_lease_expired(client, at))
     }
 
     /// Returns the [gaps](Self::gaps_in_work), and the times in which a leader waits for a delayed write.
