@@ -1,17 +1,17 @@
-//! Says why each fault that belongs to no episode is harmless.
+//! Lists the faults that belong to no episode, with what each still changes.
+
+mod reason;
 
 use locksim_model::causes::ObservedFault;
-use locksim_model::event::{LockEndReason, MessageTopic};
-use locksim_model::{ClientId, EventKind, Fault, FaultKind, OutcomeClass, Start, Target};
+use locksim_model::{ClientId, Fault, OutcomeClass, Start};
 
+pub use self::reason::HarmlessReason;
+use self::reason::{blocks_nothing, reason_without_holder};
 use super::chain::ChainBuilder;
 use super::downtime::MIN_REPORTED_DELAY;
 use super::episode::{Episodes, Influence};
 use super::headline::Headline;
-use super::holder::{Holder, affects};
-use super::step::Protection;
 use crate::diagnosis::{Cause, is_shifted};
-use crate::run::{AcceptedWrite, NEVER, Run};
 
 /// A fault that costs no lock, update or job.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -33,47 +33,6 @@ pub enum Shift {
     Duration,
     /// Only what the other faults hit.
     Targets,
-}
-
-/// The reason why a fault that takes effect is harmless.
-#[derive(Clone, Copy, PartialEq, Debug)]
-pub enum HarmlessReason {
-    /// This mechanism preserves the lock of this holder.
-    Protected(ClientId, Protection),
-    /// It ends before the lease does.
-    WithinLease,
-    /// It is an outage, during which no lease expires.
-    LeaseSuspended,
-    /// The write of this holder still arrives under its lock.
-    WriteInTime(ClientId),
-    /// It delays a write of this holder, which meanwhile renews its lease.
-    RenewsDuringDelay(ClientId),
-    /// This holder has already written.
-    AlreadyWritten(ClientId),
-    /// The service restarts the lease of this holder afterward, which would otherwise have expired.
-    RestartsLease(ClientId),
-    /// It only holds up the release of this holder.
-    DelaysRelease(ClientId),
-    /// No message is sent that it could block.
-    NoTraffic,
-    /// A fault of this kind blocks the renewals of this holder that it would have blocked.
-    Masked(ClientId, FaultKind),
-    /// It only holds up this client, which waits for the lock.
-    DelaysWaiter(ClientId),
-    /// It hits this client, which does not hold the lock.
-    NotHolder(ClientId),
-    /// It hits a new process of this client, whose earlier process still holds the lock.
-    OldProcess(ClientId),
-    /// It keeps its client from the next job, which another client runs.
-    OthersRunJob,
-    /// It hits this holder after it has stopped working.
-    AlreadyStopped(ClientId),
-    /// No client that it affects is using the lock.
-    NoHolder,
-    /// This holder loses its lock meanwhile, but the fault blocks none of its renewals.
-    NoBlockedRenewal(ClientId),
-    /// This holder keeps its lock, for another reason.
-    LockUnchanged(ClientId),
 }
 
 impl ChainBuilder<'_> {
@@ -143,208 +102,4 @@ impl ChainBuilder<'_> {
         };
         HarmlessFault::Inactive(fault, fault.target.client().filter(has_exited))
     }
-
-    /// Returns the first holder that a fault hits while it works.
-    fn affected_holder(&self, observed: &ObservedFault) -> Option<Holder<'_>> {
-        let run = self.run;
-        let target = observed.fault.target;
-        let is_hit = |index: &usize| {
-            let tenure = &run.tenures[*index];
-            let holders = run.attempts().filter(|attempt| attempt.tenure == Some(*index));
-            let until =
-                holders.map(|holder| holder.hold_ended_at).max().unwrap_or(tenure.span.from);
-            // What a server does to a lock does not depend on whether the holder is still at work.
-            let until =
-                if target.client().is_none() && !observed.is_outage() { NEVER } else { until };
-            affects(observed, tenure.client, run)
-                && observed.overlaps(tenure.span.from, until.min(tenure.span.to))
-        };
-        (0..run.tenures.len()).find(is_hit).map(|index| self.holder(index))
-    }
-
-    fn reason(&self, observed: &ObservedFault) -> HarmlessReason {
-        let run = self.run;
-        let holder = self.affected_holder(observed);
-        if let Some(holder) = &holder
-            && let Some(protection) = holder.immunity(observed)
-            && (protection != Protection::Majority
-                || observed.fault.kind.is_clock_change()
-                || !is_lost(holder, observed))
-        {
-            return HarmlessReason::Protected(holder.client, protection);
-        }
-
-        if let Some(holder) = &holder
-            && let Some(other) = masking_fault(holder, observed)
-        {
-            return HarmlessReason::Masked(holder.client, other.fault.kind);
-        }
-        let needs_lease = holder.as_ref().is_none_or(|holder| {
-            run.workload().is_leader()
-                || run.writes_of(holder.attempt).all(|write| observed.span.to <= write.at)
-        });
-        if let Some((_, tenure)) = run.prolonged_leases().find(|(id, _)| *id == observed.id)
-            && needs_lease
-        {
-            return HarmlessReason::RestartsLease(tenure.client);
-        }
-        if blocks_nothing(run, observed) {
-            return HarmlessReason::NoTraffic;
-        }
-        match holder {
-            Some(holder) => reason_for_holder(run, observed, &holder),
-            None => match held_up_release(run, observed) {
-                Some(client) => HarmlessReason::DelaysRelease(client),
-                None => match reason_without_holder(run, observed) {
-                    HarmlessReason::AlreadyWritten(_) | HarmlessReason::OldProcess(_)
-                        if is_covered_by_others(run, observed) =>
-                    {
-                        HarmlessReason::OthersRunJob
-                    }
-                    reason => reason,
-                },
-            },
-        }
-    }
-}
-
-/// Returns whether another client runs the first job that is due during a fault of a client.
-fn is_covered_by_others(run: &Run, observed: &ObservedFault) -> bool {
-    let Some(job) = run.jobs.iter().find(|job| observed.span.contains(job.due)) else {
-        return false;
-    };
-    run.accepted_writes.iter().any(|AcceptedWrite { write, .. }| {
-        write.period == Some(job.period) && Some(write.client) != observed.fault.target.client()
-    })
-}
-
-/// Returns whether a fault is a partition or an outage during which no message fails.
-fn blocks_nothing(run: &Run, observed: &ObservedFault) -> bool {
-    observed.blocks_messages()
-        && run.trace.causes.failed_messages.iter().all(|streak| streak.fault != observed.id)
-}
-
-/// Returns the holder whose release a partition or an outage holds up, if it gets through afterward.
-fn held_up_release(run: &Run, observed: &ObservedFault) -> Option<ClientId> {
-    let mut streaks = run.trace.causes.failed_messages.iter();
-    let release = streaks.find(|streak| {
-        (streak.fault, streak.header.topic) == (observed.id, MessageTopic::Release)
-    })?;
-    let tenure = run.tenure_at(release.last)?;
-    let is_reused = |at| (release.last..tenure.span.to).contains(&at);
-    let is_released = tenure.client == release.header.client
-        && !run.attempts().filter_map(|attempt| attempt.acquired_at).any(is_reused)
-        && tenure.end_reason == Some(LockEndReason::Released);
-    if is_released && observed.blocks_messages() { Some(tenure.client) } else { None }
-}
-
-/// Returns the other fault that blocks the renewals of `holder` while `observed` would have.
-fn masking_fault<'a>(holder: &Holder<'a>, observed: &ObservedFault) -> Option<&'a ObservedFault> {
-    let causes = &holder.run.trace.causes;
-    let mut streaks = holder.run.failed_messages(holder.attempt, MessageTopic::Renewal);
-    let other = streaks.find(|streak| {
-        let is_total = streak.header.route.server().is_none();
-        is_total && streak.first < observed.span.to && observed.span.from <= streak.last
-    })?;
-    let has_lapsed = holder.attempt.lease_expired_at.is_some() || holder.attempt.aborted.is_some();
-    let is_masked = observed.blocks_messages()
-        && other.fault != observed.id
-        && observed.span.to.min(holder.tenure.span.to) <= causes[other.fault].span.to
-        && has_lapsed
-        && holder.run.setup().profile().has_lease();
-    if is_masked { Some(&causes[other.fault]) } else { None }
-}
-
-/// Returns why a fault is harmless that hits `holder` while it works.
-fn reason_for_holder(run: &Run, observed: &ObservedFault, holder: &Holder) -> HarmlessReason {
-    let Holder { client, attempt, .. } = *holder;
-    let Fault { kind, target, .. } = observed.fault;
-    let span = observed.span;
-    let write = run.writes_of(attempt).find(|write| match target.writer() {
-        Some(_) => write.sent.fault == Some(observed.id),
-        None => !run.workload().is_leader() && write.at <= span.to,
-    });
-    let delays_release = held_up_release(run, observed) == Some(client);
-    match write {
-        Some(write) if write.has_lock && delays_release => {
-            return HarmlessReason::DelaysRelease(client);
-        }
-        Some(write) if write.event < observed.event => {
-            return HarmlessReason::AlreadyWritten(client);
-        }
-        Some(write)
-            if write.has_lock
-                && kind == FaultKind::Delay
-                && run.renews_during(client, span)
-                && attempt.exited_at().is_none_or(|at| write.at < at) =>
-        {
-            return HarmlessReason::RenewsDuringDelay(client);
-        }
-        Some(write) if write.has_lock && ![FaultKind::Pause, FaultKind::Hang].contains(&kind) => {
-            return HarmlessReason::WriteInTime(client);
-        }
-        _ => {}
-    }
-
-    let next = run.next_event(observed.event, |event| {
-        attempt.includes(event)
-            && matches!(event.kind, EventKind::Renewed { .. } | EventKind::LocalLeaseExpired)
-    });
-    let lapses =
-        next.is_some_and(|next| run.trace.events[next].kind == EventKind::LocalLeaseExpired);
-    match holder.protection(Some(observed), observed.event).map(|(_, protection)| protection) {
-        _ if is_lost(holder, observed) => HarmlessReason::NoBlockedRenewal(client),
-        Some(Protection::LongerLease { .. }) if !lapses => HarmlessReason::WithinLease,
-        Some(Protection::NoExpiryWithoutLeader) => HarmlessReason::LeaseSuspended,
-        Some(
-            protection @ (Protection::RenewalDuring(_)
-            | Protection::Connection
-            | Protection::Keepalive
-            | Protection::NoExpiry),
-        ) => HarmlessReason::Protected(client, protection),
-        _ => HarmlessReason::LockUnchanged(client),
-    }
-}
-
-/// Returns whether `holder` loses its lock before `fault` is over.
-fn is_lost(holder: &Holder, fault: &ObservedFault) -> bool {
-    holder.tenure.end_reason != Some(LockEndReason::Released)
-        && holder.tenure.span.to < fault.span.to
-}
-
-/// Returns why a fault is harmless that hits no holder while it works.
-fn reason_without_holder(run: &Run, observed: &ObservedFault) -> HarmlessReason {
-    let is_delayed = |client: &ClientId| {
-        run.waits(*client, observed.span).any(|(_, wait)| {
-            let holder = run.tenure_at(wait.span.to).map(|tenure| tenure.client);
-            wait.fault == Some(observed.id) && holder.is_none_or(|holder| holder == *client)
-        })
-    };
-    let (Target::Client(client) | Target::Connection(client, _)) = observed.fault.target else {
-        return HarmlessReason::NoHolder;
-    };
-    if is_delayed(&client) {
-        return HarmlessReason::DelaysWaiter(client);
-    }
-    if run.tenure_at(observed.span.from).is_none_or(|tenure| tenure.client != client) {
-        return HarmlessReason::NotHolder(client);
-    }
-    if !run.holds_lock(client, observed.span.from) {
-        return HarmlessReason::OldProcess(client);
-    }
-    let attempt = run.attempt_at(client, observed.span.from);
-    if !run.workload().is_leader()
-        && run.writes_of(attempt).any(|write| write.event < observed.event)
-    {
-        return HarmlessReason::AlreadyWritten(client);
-    }
-    if run.presumed_holders(observed.span.from).all(|holder| holder != client)
-        && run.attempts().any(|own| own.id == client && own.hold_ended_at <= observed.span.from)
-    {
-        if run.waits(client, observed.span).next().is_some() {
-            return HarmlessReason::DelaysWaiter(client);
-        }
-        return HarmlessReason::AlreadyStopped(client);
-    }
-    HarmlessReason::NoHolder
 }
