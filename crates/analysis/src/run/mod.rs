@@ -170,10 +170,15 @@ impl Run {
         if self.workload().is_scheduled() {
             self.repetitions.unfold(from..to);
         }
+
+        // Whether a period is featured must not depend on what follows the playhead, which can
+        // run past `until`. Only one that has passed is known to repeat another.
         let current = self.jobs.partition_point(|job| job.due <= now).saturating_sub(1);
-        for job in self.jobs[current..].iter_mut().take_while(|job| job.due < until) {
-            job.is_featured = true;
-            job.is_repeat = false;
+        for (index, job) in self.jobs.iter_mut().enumerate() {
+            job.is_featured = index < 2 || current <= index || !job.is_repeat;
+            if current <= index && job.due < until {
+                job.is_repeat = false;
+            }
         }
     }
 

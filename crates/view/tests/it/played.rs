@@ -256,12 +256,7 @@ fn nothing_on_the_screen_tells_how_long_a_fault_lasts() {
                 has_speech_bubbles: false,
                 ..DrawOptions::new(900.0, Layout::Wide)
             };
-            let [shown, other] = [run, &longer].map(|run| {
-                // Which of the past jobs have a label depends on the whole run, but says nothing about it.
-                let mut labels = labels(draw(run, &options).shapes);
-                labels.retain(|label| !label.starts_with("job "));
-                labels
-            });
+            let [shown, other] = [run, &longer].map(|run| labels(draw(run, &options).shapes));
             // A label has a shorter form for when it has less room.
             for (labels, others) in [(&shown, &other), (&other, &shown)] {
                 for label in labels {
@@ -270,7 +265,7 @@ fn nothing_on_the_screen_tells_how_long_a_fault_lasts() {
                     };
                     assert!(
                         others.iter().any(is_form),
-                        "“{label}” in {link} at {}",
+                        "“{label}” in {link} at {}: {labels:?} against {others:?}",
                         playhead.now.at
                     );
                 }

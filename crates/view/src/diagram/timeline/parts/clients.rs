@@ -167,11 +167,11 @@ fn pause(frame: &Frame, lane: Lane, client: &ClientAttempt, pause: Interval) -> 
             )
             + hatching(lane.between(from, to), color(Shade::Hatch));
 
-    let to = frame.x(pause.to);
+    let to = frame.bound_x(Some(pause.to));
     let duration = if frame.is_decided(pause.to) { Some(pause.duration()) } else { None };
     let texts = labels::paused_client(duration);
     // Leave space for a second label, which says what the client believes.
-    let lost = client.lock_lost_at.map_or(to, |lost| frame.x(lost).min(to));
+    let lost = frame.bound_x(client.lock_lost_at).min(to);
     let end = if lost - from > 100.0 && to - lost > 110.0 { lost } else { to };
     let paused = Label::in_bar(frame, texts, lane.between(from, end), ColorRole::Foreground)
         .anchored(LabelAnchor::Start(from + 12.0))
