@@ -31,6 +31,8 @@ pub enum Shift {
     Outcome,
     /// The duration that the headline states.
     Duration,
+    /// Which candidate takes over or when, and with that the duration that the headline states.
+    Takeover,
     /// Only what the other faults hit.
     Targets,
 }
@@ -48,7 +50,14 @@ impl ChainBuilder<'_> {
             if self.influence(fault, episodes) != Influence::None {
                 HarmlessFault::Shifts(*fault, reason, Shift::Outcome)
             } else if self.changes_duration(fault, headline) {
-                HarmlessFault::Shifts(*fault, reason, Shift::Duration)
+                let hits_candidate = matches!(
+                    reason,
+                    HarmlessReason::NotHolder(_)
+                        | HarmlessReason::DelaysWaiter(_)
+                        | HarmlessReason::OldProcess(_)
+                );
+                let shift = if hits_candidate { Shift::Takeover } else { Shift::Duration };
+                HarmlessFault::Shifts(*fault, reason, shift)
             } else if self.changes_targets(fault, episodes) {
                 HarmlessFault::Shifts(*fault, reason, Shift::Targets)
             } else {

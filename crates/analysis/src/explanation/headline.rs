@@ -118,8 +118,25 @@ pub enum LeaderCondition {
 }
 
 impl Headline {
+    /// Returns the headline of a custom run.
+    pub(super) fn of_custom(builder: &ChainBuilder, episodes: &Episodes) -> Headline {
+        let run = builder.run;
+        let headline = match Headline::of_worst(builder, episodes) {
+            // Storage may reject the write anyway, or no other client may want the lock.
+            Headline::SavedByLockDelay if !builder.needs_lock_delay() => {
+                if run.workload().is_leader() {
+                    Headline::of_leadership(run, builder.downtime)
+                } else {
+                    Headline::without_loss(run)
+                }
+            }
+            headline => headline,
+        };
+        headline.with_repeats(run)
+    }
+
     /// Makes the headline on the worst episode of a custom run count those with the same outcome.
-    pub(super) fn with_repeats(self, run: &Run) -> Headline {
+    fn with_repeats(self, run: &Run) -> Headline {
         // A failure that settings repeat in every period would only count how long the run is.
         let is_gap = matches!(self, Headline::NoLeader(_)) && run.chosen_faults().next().is_some();
         if !run.has_several_faults() && !is_gap {
@@ -298,7 +315,7 @@ impl Headline {
                 };
                 let is_partitioned = |client| has_fault(client, &[FaultKind::Partition]);
                 let is_stalled = |client| has_fault(client, &[FaultKind::Pause, FaultKind::Hang]);
-                let has_outage = episodes.faults().any(|fault| fault.is_outage());
+                let has_outage = episodes.faults().any(|fault| run.stops_service(&fault));
                 let is_impaired =
                     |client| is_stalled(client) || (has_outage && is_partitioned(client));
                 let condition = if clients.iter().any(is_impaired) {

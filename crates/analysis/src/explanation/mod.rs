@@ -89,7 +89,7 @@ impl Account {
             return Account::of_built_in(builder);
         }
         let episodes = Episodes::of_custom(builder);
-        let headline = Headline::of_worst(builder, &episodes).with_repeats(builder.run);
+        let headline = Headline::of_custom(builder, &episodes);
         Account {
             harmless: builder.harmless_custom_faults(&episodes, &headline),
             headline,

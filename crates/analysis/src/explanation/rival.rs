@@ -418,3 +418,15 @@ pub(super) fn gives_up(run: &Run, attempt: &ClientAttempt) -> Option<Step> {
     };
     Some(Step { event, kind: StepKind::Rival(client, rival) })
 }
+
+/// Returns the time from which a fault can be why the step of `kind` at `event` happens to a waiter. A
+/// session that is lost depends only on what follows its last renewal.
+pub(super) fn silence_start(run: &Run, kind: &StepKind, event: usize) -> Time {
+    match *kind {
+        StepKind::Rival(waiter, Rival::LosesSession { .. }) if run.has_several_faults() => {
+            let period = run.trace.causes.period_at(waiter, run.trace.events[event].at);
+            period.map_or(Time::ZERO, |period| period.lease.from)
+        }
+        _ => Time::ZERO,
+    }
+}

@@ -104,6 +104,8 @@ pub enum FaultRole {
     CostsServer(ClientId),
     /// The lease of a lock that nobody renews is timed anew after it.
     ProlongsLock,
+    /// It postpones the end of a session whose node fails.
+    ProlongsSession,
     /// It ends the lock of this holder.
     EndsLock(ClientId),
     /// It ends a process that has lost the lock, before that has finished its job.
@@ -126,6 +128,8 @@ pub enum FaultRole {
     ChangesOutcome,
     /// It stops a holder before its lock ends.
     StallsHolder,
+    /// It holds up this holder, which would otherwise have released its lock before a fault of this kind.
+    DelaysWork(ClientId, FaultKind),
     /// It stops a holder until its lease has expired, although another fault ends the lock sooner.
     OutlastsLease,
     /// It stops a leader that keeps its lock.

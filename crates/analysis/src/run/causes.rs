@@ -42,6 +42,11 @@ impl Run {
         self.chosen_faults().count() > 1
     }
 
+    /// Returns whether `fault` is an outage or starts an election.
+    pub(crate) fn stops_service(&self, fault: &ObservedFault) -> bool {
+        fault.is_outage() || self.trace.events[fault.event].kind == EventKind::LeaderLost
+    }
+
     /// Returns the faults that never take effect.
     pub(crate) fn inactive_faults(&self) -> Vec<Fault> {
         let mut inactive = self.setup().faults.to_vec();

@@ -6,6 +6,7 @@ use locksim_model::causes::ObservedFault;
 use super::{Chain, ChainBuilder, fault_step};
 use crate::diagnosis::Cause;
 use crate::explanation::holder::{Fate, affects};
+use crate::explanation::rival::silence_start;
 use crate::explanation::step::{FaultRole, Missed, Protection, Rival, Step, StepKind};
 use crate::explanation::{ending, rival};
 use crate::run::{ClientAttempt, NEVER};
@@ -152,9 +153,11 @@ impl ChainBuilder<'_> {
     pub(super) fn waiter(&self, failure: Step, aftermath: Option<Step>) -> Option<Chain> {
         let waiter = self.run.trace.events[failure.event].client()?;
         let restarted_at = self.run.attempt_of(failure.event).restarted_at;
+        let since = silence_start(self.run, &failure.kind, failure.event);
         let matters = |observed: &&ObservedFault| {
             // What has ended with an earlier process belongs to another episode.
             self.causes.contains(&Cause::Fault(observed.fault))
+                && since <= observed.span.to
                 && affects(observed, waiter, self.run)
                 && restarted_at < Some(observed.span.to)
         };

@@ -82,16 +82,35 @@ impl ChainBuilder<'_> {
                 *role = None;
             }
         }
+        if let Some(index) = chain.tenure {
+            self.add_work_delays(chain, index);
+        }
         chain.introduce_holder_once();
         if let Some(index) = chain.tenure {
             chain.complications.extend(restart::new_process(&self.holder(index), chain));
         }
     }
-}
 
-/// Returns whether `fault` is an outage or starts an election.
-pub(super) fn stops_service(run: &Run, fault: &ObservedFault) -> bool {
-    fault.is_outage() || run.trace.events[fault.event].kind == EventKind::LeaderLost
+    /// Adds the faults that hold up the holder of the tenure at `index`, without which it would have
+    /// released its lock before the next fault of `chain`.
+    fn add_work_delays(&self, chain: &mut Chain, index: usize) {
+        let run = self.run;
+        let tenure = &run.tenures[index];
+        for activity in run.trace.causes.activities_in(tenure.client, tenure.span) {
+            let is_stall =
+                matches!(activity.activity, Activity::Paused | Activity::Hung | Activity::Writing);
+            let Some(stall) = run.chosen_faults().find(|fault| Some(fault.id) == activity.fault)
+            else {
+                continue;
+            };
+            let Some(next) = chain.faults().find(|next| stall.event < next.event) else { break };
+            let is_harmful = run.has_gone_wrong(index) || next.fault.kind.ends_process();
+            if is_stall && is_harmful && self.releases_without(stall.id, index, next.span.from) {
+                let role = FaultRole::DelaysWork(tenure.client, next.fault.kind);
+                chain.add_complication(stall, Some(role));
+            }
+        }
+    }
 }
 
 impl EpisodeFaults<'_> {
@@ -146,18 +165,21 @@ impl EpisodeFaults<'_> {
         if let Some(end) = tenure.end
             && tenure.end_reason != Some(LockEndReason::Released)
         {
-            // A failed node ends its session whatever is left of the lease.
-            if let Some(LeasePeriod { lease, restarted_by: Some(last), .. }) = end.period
-                && tenure.end_reason != Some(LockEndReason::NodeFailed)
-            {
+            if let Some(LeasePeriod { lease, restarted_by: Some(last), .. }) = end.period {
                 // Only the last restart of a lease is recorded, but each earlier recovery was one too.
                 let has_sessions = !self.run.setup().profile().is_timed_by_waiters();
                 let restarts = causes.effects().filter(|fault| {
                     let is_earlier = (lease.from..causes[last].span.to).contains(&fault.span.to);
-                    fault.id == last || has_sessions && is_earlier && stops_service(self.run, fault)
+                    fault.id == last || has_sessions && is_earlier && self.run.stops_service(fault)
                 });
-                self.list.extend(restarts.map(|fault| (fault.id, Some(FaultRole::ProlongsLock))));
-                self.list.push((last, None));
+                // A failed node ends its session whatever is left of the lease.
+                let is_failed = tenure.end_reason == Some(LockEndReason::NodeFailed);
+                let role =
+                    if is_failed { FaultRole::ProlongsSession } else { FaultRole::ProlongsLock };
+                self.list.extend(restarts.map(|fault| (fault.id, Some(role))));
+                if !is_failed {
+                    self.list.push((last, None));
+                }
             }
             self.list
                 .extend(end.fault.map(|fault| (fault.id(), Some(FaultRole::EndsLock(client)))));
@@ -302,6 +324,7 @@ impl EpisodeFaults<'_> {
             let is_process = matches!(activity.activity, Activity::Paused | Activity::Hung);
             let is_fatal = activity.activity == Activity::Paused
                 && tenure.ending_fault().is_some()
+                && !run.setup().profile().has_grace_period()
                 && attempt.lease_expired_at.is_some_and(|at| activity.span.contains(at));
             let role = if is_fatal { FaultRole::OutlastsLease } else { FaultRole::StallsHolder };
             Some((activity.fault?, if is_held && is_process { Some(role) } else { None }))

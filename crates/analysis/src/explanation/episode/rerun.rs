@@ -4,7 +4,8 @@
 use locksim_model::causes::{FaultId, ObservedFault};
 use locksim_model::event::LockEndReason;
 use locksim_model::{
-    ClientId, Duration, EventKind, Fault, FaultKind, Interval, OutcomeClass, Property, Time, Trace,
+    ClientId, Duration, EventKind, Fault, FaultKind, Interval, Outcome, OutcomeClass, Property,
+    Time, Trace,
 };
 
 use super::Episodes;
@@ -54,6 +55,7 @@ impl ChainBuilder<'_> {
             FaultRole::ProlongsLock if tenure.end_reason == Some(LockEndReason::Expired) => {
                 (lock_end, MIN_REPORTED_DELAY)
             }
+            FaultRole::ProlongsSession => (lock_end, MIN_REPORTED_DELAY),
             FaultRole::EndsRelease => (lock_end, Duration::from_micros(1)),
             FaultRole::DelaysHandover => (next_acquisition, MIN_REPORTED_DELAY),
             FaultRole::BlocksRelease(_) if tenure.end_reason == Some(LockEndReason::Released) => {
@@ -71,6 +73,22 @@ impl ChainBuilder<'_> {
         let rerun = self.without(id);
         rerun.tenures.get(index).is_some_and(|other| other.client == tenure.client)
             && moment(self.run, index).since(moment(rerun, index)) >= least_delay
+    }
+
+    /// Returns whether the tenure at `index` ends with a release by `deadline` in the run without `id`.
+    pub(super) fn releases_without(&self, id: FaultId, index: usize, deadline: Time) -> bool {
+        self.without(id).tenures.get(index).is_some_and(|tenure| {
+            tenure.client == self.run.tenures[index].client
+                && tenure.end_reason == Some(LockEndReason::Released)
+                && tenure.span.to <= deadline
+        })
+    }
+
+    /// Returns whether an update would be lost if the service had no lock-delay to speak of.
+    pub(in crate::explanation) fn needs_lock_delay(&self) -> bool {
+        let shortest = Some(Duration::from_millis(1));
+        let undelayed = self.run.resolved.edit(|params| params.lock_delay = shortest);
+        Outcome::with_budget(undelayed.setup(), self.budget).lost_updates > 0
     }
 
     /// Returns what the run without `fault` shows, which none of `episodes` names.

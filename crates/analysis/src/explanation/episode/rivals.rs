@@ -4,7 +4,8 @@ use locksim_model::activity::{Activity, Blocker};
 use locksim_model::event::{LockEndReason, MessageTopic};
 use locksim_model::{ClientId, Duration, Interval, Time};
 
-use super::complications::{EpisodeFaults, stops_service};
+use super::complications::EpisodeFaults;
+use crate::explanation::rival::silence_start;
 use crate::explanation::step::{
     Ending, ExpiryCause, FaultRole, LockEnd, NodeFailureTiming, Rival, SkipCause, StepKind,
 };
@@ -59,7 +60,7 @@ impl EpisodeFaults<'_> {
             }
             StepKind::LockEnd(_, LockEnd::NodeFailed(NodeFailureTiming::AfterOutage)) => {
                 let outages = (run.trace.causes.effects())
-                    .filter(|fault| fault.span.to == ended_at && stops_service(run, fault));
+                    .filter(|fault| fault.span.to == ended_at && run.stops_service(fault));
                 self.list.extend(outages.map(|outage| (outage.id, None)));
             }
             StepKind::Rival(_, Rival::Skips { period, .. }) | StepKind::JobMissed(period) => {
@@ -98,7 +99,8 @@ impl EpisodeFaults<'_> {
             StepKind::Rival(client, _) => {
                 let attempt = run.attempt_of(event);
                 let to = attempt.aborted.map_or(NEVER, |(at, _)| at);
-                self.add_obstacles(client, Interval { from: attempt.started_at, to });
+                let from = attempt.started_at.max(silence_start(run, kind, event));
+                self.add_obstacles(client, Interval { from, to });
             }
             // A successor that is held up between its read and its write lets the late write in.
             StepKind::Ending(client, Ending::Overwrite { .. } | Ending::Rejection(..))

@@ -1,8 +1,9 @@
 //! Says why a fault that takes effect is harmless.
 
+use locksim_model::activity::Activity;
 use locksim_model::causes::ObservedFault;
 use locksim_model::event::{LockEndReason, MessageTopic};
-use locksim_model::{ClientId, EventKind, Fault, FaultKind, Target};
+use locksim_model::{ClientId, EventKind, Fault, FaultKind, RenewalPolicy, Target};
 
 use crate::explanation::chain::ChainBuilder;
 use crate::explanation::holder::{Holder, affects};
@@ -24,13 +25,23 @@ pub enum HarmlessReason {
     RenewsDuringDelay(ClientId),
     /// This holder has already written.
     AlreadyWritten(ClientId),
+    /// It stops this holder while its only write is already on its way.
+    AlreadySent(ClientId),
+    /// The service keeps the lock for longer than the lease.
+    GracePeriod,
+    /// It hits one of several servers.
+    SingleServer,
+    /// This holder would not renew its lease without it either.
+    NeverRenews(ClientId),
+    /// Each message that it would block is already lost to a fault of this kind.
+    SameTraffic(FaultKind),
     /// The service restarts the lease of this holder afterward, which would otherwise have expired.
     RestartsLease(ClientId),
     /// It only holds up the release of this holder.
     DelaysRelease(ClientId),
     /// No message is sent that it could block.
     NoTraffic,
-    /// A fault of this kind blocks the renewals of this holder that it would have blocked.
+    /// A fault of this kind keeps this holder from renewing its lease in any case.
     Masked(ClientId, FaultKind),
     /// It only holds up this client, which waits for the lock.
     DelaysWaiter(ClientId),
@@ -82,9 +93,9 @@ impl ChainBuilder<'_> {
         }
 
         if let Some(holder) = &holder
-            && let Some(other) = masking_fault(holder, observed)
+            && let Some(kind) = masking_fault(holder, observed)
         {
-            return HarmlessReason::Masked(holder.client, other.fault.kind);
+            return HarmlessReason::Masked(holder.client, kind);
         }
         let needs_lease = holder.as_ref().is_none_or(|holder| {
             run.workload().is_leader()
@@ -96,10 +107,12 @@ impl ChainBuilder<'_> {
             return HarmlessReason::RestartsLease(tenure.client);
         }
         if blocks_nothing(run, observed) {
-            return HarmlessReason::NoTraffic;
+            let rival = rival_obstacle(run, observed);
+            return rival.map_or(HarmlessReason::NoTraffic, HarmlessReason::SameTraffic);
         }
         match holder {
-            Some(holder) => reason_for_holder(run, observed, &holder),
+            Some(holder) => reason_from_write(&holder, observed)
+                .unwrap_or_else(|| reason_from_lock(&holder, observed)),
             None => match held_up_release(run, observed) {
                 Some(client) => HarmlessReason::DelaysRelease(client),
                 None => match reason_without_holder(run, observed) {
@@ -145,62 +158,122 @@ fn held_up_release(run: &Run, observed: &ObservedFault) -> Option<ClientId> {
     if is_released && observed.blocks_messages() { Some(tenure.client) } else { None }
 }
 
-/// Returns the other fault that blocks the renewals of `holder` while `observed` would have.
-fn masking_fault<'a>(holder: &Holder<'a>, observed: &ObservedFault) -> Option<&'a ObservedFault> {
-    let causes = &holder.run.trace.causes;
-    let mut streaks = holder.run.failed_messages(holder.attempt, MessageTopic::Renewal);
-    let other = streaks.find(|streak| {
-        let is_total = streak.header.route.server().is_none();
-        is_total && streak.first < observed.span.to && observed.span.from <= streak.last
+/// Returns the kind of another partition or outage that blocks messages which `observed` would have.
+fn rival_obstacle(run: &Run, observed: &ObservedFault) -> Option<FaultKind> {
+    let causes = &run.trace.causes;
+    let streak = causes.failed_messages.iter().find(|streak| {
+        causes[streak.fault].blocks_messages()
+            && streak.header.route.server().is_none()
+            && observed.fault.target.client().is_none_or(|client| client == streak.header.client)
+            && (observed.span.contains(streak.first) || observed.span.contains(streak.last))
     })?;
-    let has_lapsed = holder.attempt.lease_expired_at.is_some() || holder.attempt.aborted.is_some();
-    let is_masked = observed.blocks_messages()
-        && other.fault != observed.id
-        && observed.span.to.min(holder.tenure.span.to) <= causes[other.fault].span.to
-        && has_lapsed
-        && holder.run.setup().profile().has_lease();
-    if is_masked { Some(&causes[other.fault]) } else { None }
+    Some(causes[streak.fault].fault.kind)
 }
 
-/// Returns why a fault is harmless that hits `holder` while it works.
-fn reason_for_holder(run: &Run, observed: &ObservedFault, holder: &Holder) -> HarmlessReason {
-    let Holder { client, attempt, .. } = *holder;
-    let Fault { kind, target, .. } = observed.fault;
-    let span = observed.span;
-    let write = run.writes_of(attempt).find(|write| match target.writer() {
-        Some(_) => write.sent.fault == Some(observed.id),
-        None => !run.workload().is_leader() && write.at <= span.to,
-    });
-    let delays_release = held_up_release(run, observed) == Some(client);
-    match write {
-        Some(write) if write.has_lock && delays_release => {
-            return HarmlessReason::DelaysRelease(client);
-        }
-        Some(write) if write.event < observed.event => {
-            return HarmlessReason::AlreadyWritten(client);
-        }
-        Some(write)
-            if write.has_lock
-                && kind == FaultKind::Delay
-                && run.renews_during(client, span)
-                && attempt.exited_at().is_none_or(|at| write.at < at) =>
-        {
-            return HarmlessReason::RenewsDuringDelay(client);
-        }
-        Some(write) if write.has_lock && ![FaultKind::Pause, FaultKind::Hang].contains(&kind) => {
-            return HarmlessReason::WriteInTime(client);
-        }
-        _ => {}
+/// Returns the kind of the other fault that silences `holder` until its lease expires, while `observed`
+/// would have blocked its renewals.
+fn masking_fault(holder: &Holder, observed: &ObservedFault) -> Option<FaultKind> {
+    let Holder { run, client, tenure, attempt, .. } = *holder;
+    let causes = &run.trace.causes;
+    let has_lapsed = attempt.lease_expired_at.is_some() || attempt.aborted.is_some();
+    let renews = run.setup().clients[client].renewal != RenewalPolicy::Never;
+    if !(observed.blocks_messages() && has_lapsed && renews && run.setup().profile().has_lease()) {
+        return None;
     }
 
+    let end = observed.span.to.min(tenure.span.to);
+    let mut streaks = run.failed_messages(attempt, MessageTopic::Renewal);
+    let streak = streaks.find(|streak| {
+        let is_total = streak.header.route.server().is_none();
+        is_total && streak.first < observed.span.to && observed.span.from <= streak.last
+    });
+    let other = match streak {
+        Some(streak) => streak.fault,
+        None => {
+            let stop = causes.activity_before(client, end)?;
+            let is_stopped = matches!(stop.activity, Activity::Paused | Activity::Dead);
+            // A short fault before the stop may simply fall between two renewals.
+            let is_covered = stop.span.from <= observed.span.from || is_lost(holder, observed);
+            if !(is_stopped && is_covered) {
+                return None;
+            }
+            stop.fault?
+        }
+    };
+    let is_masked = other != observed.id && end <= causes[other].span.to;
+    if is_masked { Some(causes[other].fault.kind) } else { None }
+}
+
+/// Returns why a fault that hits `holder` at work is harmless, if the reason is what becomes of its write.
+fn reason_from_write(holder: &Holder, observed: &ObservedFault) -> Option<HarmlessReason> {
+    let Holder { run, client, attempt, .. } = *holder;
+    let Fault { kind, target, .. } = observed.fault;
+    let span = observed.span;
+    // A delay waits for the next write, which a later job can send under the same lock.
+    let write = match target.writer() {
+        Some(_) => {
+            run.accepted_writes.iter().find(|write| write.sent.fault == Some(observed.id))?
+        }
+        None if run.workload().is_leader() => return None,
+        None => run.writes_of(attempt).find(|write| write.at <= span.to)?,
+    };
+    let needs_renewal = || {
+        run.local_deadline(client, span.from).is_some_and(|deadline| deadline < write.at)
+            && run.renews_during(client, span)
+            && attempt.exited_at().is_none_or(|at| write.at < at)
+    };
+
+    if write.has_lock && held_up_release(run, observed) == Some(client) {
+        Some(HarmlessReason::DelaysRelease(client))
+    } else if write.event < observed.event {
+        Some(HarmlessReason::AlreadyWritten(client))
+    } else if !write.has_lock || [FaultKind::Pause, FaultKind::Hang].contains(&kind) {
+        None
+    } else if kind == FaultKind::Delay && needs_renewal() {
+        Some(HarmlessReason::RenewsDuringDelay(client))
+    } else {
+        Some(HarmlessReason::WriteInTime(client))
+    }
+}
+
+/// Returns why a fault that hits `holder` at work does not cost its lock. Only the time of the fault itself
+/// counts, because a later one can end the same tenure.
+fn reason_from_lock(holder: &Holder, observed: &ObservedFault) -> HarmlessReason {
+    let Holder { run, client, attempt, .. } = *holder;
+    let Fault { kind, target, .. } = observed.fault;
+    let span = observed.span;
+    let profile = run.setup().profile();
+    let silences = observed.blocks_messages() || kind == FaultKind::Pause;
+    if profile.servers > 1 && target.server().is_some() {
+        return HarmlessReason::SingleServer;
+    }
+    if is_lost(holder, observed) {
+        let has_sent = attempt.write_sent_at.is_some_and(|at| at <= span.from);
+        let renews = run.setup().clients[client].renewal != RenewalPolicy::Never;
+        return if kind == FaultKind::Pause && has_sent && !run.workload().is_leader() {
+            HarmlessReason::AlreadySent(client)
+        } else if observed.blocks_messages() && profile.expires() && !renews {
+            HarmlessReason::NeverRenews(client)
+        } else {
+            HarmlessReason::NoBlockedRenewal(client)
+        };
+    }
+
+    // A lease that expires before the renewal which the fault has held up outlasts nothing.
     let next = run.next_event(observed.event, |event| {
         attempt.includes(event)
             && matches!(event.kind, EventKind::Renewed { .. } | EventKind::LocalLeaseExpired)
     });
-    let lapses =
-        next.is_some_and(|next| run.trace.events[next].kind == EventKind::LocalLeaseExpired);
+    let mut renewals = run.failed_messages(attempt, MessageTopic::Renewal);
+    let lapses = next.map(|next| &run.trace.events[next]).is_some_and(|next| {
+        next.kind == EventKind::LocalLeaseExpired
+            && (next.at <= span.to || renewals.any(|streak| streak.fault == observed.id))
+    });
+    if silences && profile.expires() && !lapses && span.duration() < run.setup().granted_lease() {
+        return HarmlessReason::WithinLease;
+    }
+
     match holder.protection(Some(observed), observed.event).map(|(_, protection)| protection) {
-        _ if is_lost(holder, observed) => HarmlessReason::NoBlockedRenewal(client),
         Some(Protection::LongerLease { .. }) if !lapses => HarmlessReason::WithinLease,
         Some(Protection::NoExpiryWithoutLeader) => HarmlessReason::LeaseSuspended,
         Some(
@@ -209,6 +282,7 @@ fn reason_for_holder(run: &Run, observed: &ObservedFault, holder: &Holder) -> Ha
             | Protection::Keepalive
             | Protection::NoExpiry),
         ) => HarmlessReason::Protected(client, protection),
+        _ if kind == FaultKind::Pause && profile.has_grace_period() => HarmlessReason::GracePeriod,
         _ => HarmlessReason::LockUnchanged(client),
     }
 }

@@ -285,8 +285,9 @@ impl<'a> Holder<'a> {
         let progress =
             if has_exited { Progress::Exited } else { progress.unwrap_or(Progress::Requested) };
 
-        let long_work =
-            if stops_renewals && fault.is_outage() { self.long_work_duration() } else { None };
+        // Beside other faults, the work is not what makes an outage matter.
+        let needs_work = stops_renewals && fault.is_outage() && !self.run.has_several_faults();
+        let long_work = if needs_work { self.long_work_duration() } else { None };
         let disruption = LockHazard::Fault {
             fault: *fault,
             progress,

@@ -4,7 +4,7 @@ use locksim_analysis::explanation::{
     FaultRole, HarmlessReason, NewProcess, ProcessStart, Protection, Shift,
 };
 use locksim_model::causes::ObservedFault;
-use locksim_model::{ClientId, FaultKind, OutcomeClass, RenewalPolicy, Target, WorkloadKind};
+use locksim_model::{ClientId, FaultKind, OutcomeClass, Target, WorkloadKind};
 
 use super::VerdictWriter;
 use crate::text::faults::{event_noun, fault_noun};
@@ -37,6 +37,9 @@ pub(super) fn word(writer: &VerdictWriter, part: CustomPart) -> String {
         }
         CustomPart::Shift(Shift::Targets) => {
             ". It still changes what the clients are doing when the other faults hit".into()
+        }
+        CustomPart::Shift(Shift::Takeover) => {
+            ". It still changes who takes over or when, and with that the time in the headline".into()
         }
         CustomPart::Shift(Shift::Duration) => {
             ". It still shifts later events, which changes the time in the headline".into()
@@ -87,6 +90,7 @@ impl VerdictWriter<'_> {
                 format!(", which costs {holder} one server of its majority")
             }
             FaultRole::ProlongsLock => ", which postpones the expiry of the lease".into(),
+            FaultRole::ProlongsSession => ", which postpones the end of the session".into(),
             FaultRole::EndsLock(holder) => {
                 format!(", which will end {}", own(holder, "lock"))
             }
@@ -97,6 +101,9 @@ impl VerdictWriter<'_> {
             FaultRole::MissesJob(job) => format!(", so it cannot start job {job} in time"),
             FaultRole::StallsHolder if self.is_repeat(fault) => String::new(),
             FaultRole::StallsHolder => " while it holds the lock".into(),
+            FaultRole::DelaysWork(holder, next) => {
+                format!(", so {holder} is not done before {}", other_fault(fault, next))
+            }
             FaultRole::OutlastsLease => ", which is enough for its lease to expire".into(),
         }
     }
@@ -200,7 +207,7 @@ impl VerdictWriter<'_> {
                 )
             }
             HarmlessReason::WriteInTime(holder) if !observed.blocks_messages() => {
-                format!("{holder} still holds the lock when the {write} arrives")
+                format!("the {write} still arrives before {holder}’s lock ends")
             }
             HarmlessReason::WriteInTime(holder) => {
                 format!("{holder} does not need {} for its {write}", self.service.backend)
@@ -210,7 +217,10 @@ impl VerdictWriter<'_> {
             }
             HarmlessReason::LeaseSuspended => "no lease expires while it is down".into(),
             HarmlessReason::Masked(holder, kind) => {
-                format!("the {} already keeps {holder} from renewing", fault_noun(kind))
+                format!("{} keeps {holder} from renewing anyway", other_fault(observed, kind))
+            }
+            HarmlessReason::SameTraffic(kind) => {
+                format!("{} blocks the same messages", other_fault(observed, kind))
             }
             HarmlessReason::DelaysRelease(holder) => {
                 format!("{holder}’s release still gets through afterward")
@@ -229,25 +239,26 @@ impl VerdictWriter<'_> {
             HarmlessReason::AlreadyStopped(holder) => {
                 format!("{holder} has already stopped working")
             }
-            HarmlessReason::NoBlockedRenewal(holder)
-                if matches!(observed.fault.target, Target::Connection(_, Some(_)))
-                    && self.setup.clients[holder].renewal == RenewalPolicy::Never =>
-            {
-                format!("{holder} needs only a majority of the servers")
+            HarmlessReason::SingleServer => "the lock needs only a majority of the servers".into(),
+            HarmlessReason::NeverRenews(holder) => {
+                format!("{holder} does not renew its lease anyway")
             }
-            HarmlessReason::NoBlockedRenewal(holder) => match self.setup.clients[holder].renewal {
-                RenewalPolicy::Never
-                    if self.setup.profile().expires()
-                        && observed.fault.kind != FaultKind::Restart
-                        && !observed.fault.kind.is_clock_change() =>
-                {
-                    format!("{holder} does not renew its lease anyway")
-                }
-                _ => format!("that is not why {holder} loses the lock"),
-            },
+            HarmlessReason::AlreadySent(holder) => format!("{holder} has already sent its {write}"),
+            HarmlessReason::GracePeriod => {
+                self.service.mechanisms.late_expiry.unwrap_or_default().into()
+            }
+            HarmlessReason::NoBlockedRenewal(holder) => {
+                format!("that is not why {holder} loses the lock")
+            }
             HarmlessReason::LockUnchanged(holder) => {
                 format!("that does not cost {holder} the lock")
             }
         }
     }
+}
+
+/// Returns a noun phrase for a fault of `kind` that cannot be taken for `observed`.
+fn other_fault(observed: &ObservedFault, kind: FaultKind) -> String {
+    let other = if kind == observed.fault.kind { "other " } else { "" };
+    format!("the {other}{}", event_noun(kind))
 }

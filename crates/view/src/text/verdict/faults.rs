@@ -88,8 +88,9 @@ impl VerdictWriter<'_> {
                         format!(", because {client} has already finished")
                     }
                     (None, _) if at > self.run.trace.end => ", because the run ends sooner".into(),
+                    // A delay would wait for the message of a new process.
+                    (_, Target::Message(..)) => ", because no such message follows".into(),
                     (Some(client), _) => format!(", because {client} is not running then"),
-                    (None, Target::Message(..)) => ", because no such message follows".into(),
                     (None, _) => String::new(),
                 };
                 (self.fault_name(&fault), format!(" never takes effect{reason}"))

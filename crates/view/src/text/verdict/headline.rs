@@ -37,6 +37,7 @@ impl VerdictWriter<'_> {
                     ", and a leader steps down while it holds the lock"
                 }
                 Some(StepdownEffect::TooLate) => ", and a leader steps down too late",
+                None if self.run.trace.outcome.late_accepted > 0 => ", and a write arrives late",
                 Some(StepdownEffect::PreservedSafety) | None => "",
             },
             (Some(Tone::Luck), headline)

@@ -1,6 +1,5 @@
 //! The notes of a verdict.
 
-use locksim_analysis::Run;
 use locksim_analysis::assumption::Assumption;
 use locksim_analysis::explanation::{
     DowntimeCause, DowntimeNote, LockEnd, Note, RetryOutcome, StepdownEffect,
@@ -98,11 +97,9 @@ impl VerdictWriter<'_> {
             Note::MissedJobs(count) => format!("in total, {} jobs are missed", spell_count(*count)),
             Note::MissedInLockDelay(job) => format!("job {job} is missed although the lock has ended, because the lock-delay is {}", format_duration(self.setup.profile().lock_delay())),
             Note::LatchRule => "with Curator, a leader steps down as soon as it is disconnected, even with abort=off".into(),
-            // The rerun in which no leader steps down does not show which step-down was needed.
-            Note::Stepdown(StepdownEffect::PreservedSafety)
-                if self.run.has_several_faults() && count_stepdowns(self.run) > 1 =>
-            {
-                "continuing would have been unsafe at least once. Stepping down trades availability for safety".into()
+            // The rerun in which no leader steps down shows neither which one was needed, nor a rival.
+            Note::Stepdown(StepdownEffect::PreservedSafety) if self.run.has_several_faults() => {
+                "a leader that never stepped down would go on working without the lock. Stepping down trades availability for safety".into()
             }
             Note::Stepdown(effect) => stepdown_clause(*effect).into(),
             Note::NoCandidates => {
@@ -253,10 +250,6 @@ fn reuse_clause(holder: ClientId, workload: WorkloadKind) -> String {
             )
         }
     }
-}
-
-fn count_stepdowns(run: &Run) -> usize {
-    run.attempts().filter(|attempt| attempt.acquired_at.and(attempt.aborted).is_some()).count()
 }
 
 fn stepdown_clause(effect: StepdownEffect) -> &'static str {

@@ -58,6 +58,14 @@ impl VerdictWriter<'_> {
                     (Missed::One, _) => format!(
                         "{client} skips job {period} because {cause}, and nobody retries a skipped job"
                     ),
+                    // The holder can exit between the first skip and the next.
+                    (Missed::Streak, Some(SkipCause::Denied(Blocker::Holder(holder))))
+                        if holder != client && self.run.has_several_faults() =>
+                    {
+                        format!(
+                            "{client} keeps skipping its job because {holder}’s lock is still in place, and nobody retries a skipped job"
+                        )
+                    }
                     (Missed::Streak, _) => format!(
                         "{client} keeps skipping its job because {cause}, and nobody retries a skipped job"
                     ),
