@@ -37,8 +37,8 @@ pub struct Chain {
     pub hidden_servers: Vec<ObservedFault>,
     /// The index in [`Run::tenures`] of the tenure that the steps follow, if they follow one.
     pub tenure: Option<usize>,
-    /// The index of the event that grants the lock, if the episode's fault hits a client that is still
-    /// waiting for it. The episode is told there, after that of the previous holder.
+    /// The index of the event that grants the lock, if the episode's first fault hits a client that is
+    /// still waiting. The episode is told there, after that of the previous holder.
     pub late_grant: Option<usize>,
     /// Whether the run is too unusual for a causal chain. The steps then only list the faults that
     /// matter and the event that proves the outcome.

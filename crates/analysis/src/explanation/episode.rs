@@ -186,6 +186,11 @@ impl Episodes {
                 }
             }
         }
+        // A fault that only delays the next handover must not move the episode ahead of its tenure.
+        if chain.parts().first().is_some_and(|first| first.is_borrowed()) {
+            chain.late_grant =
+                chain.tenure.and_then(|index| run.acquired_event(&run.tenures[index]));
+        }
         restart::shorten(&mut chain, run);
         self.others.push(chain);
     }

@@ -128,8 +128,9 @@ pub enum FaultRole {
     ChangesOutcome,
     /// It stops a holder before its lock ends.
     StallsHolder,
-    /// It holds up this holder, which would otherwise have released its lock before a fault of this kind.
-    DelaysWork(ClientId, FaultKind),
+    /// It holds up this holder, which would otherwise have been done before a fault of this kind, or
+    /// else before its lock ends.
+    DelaysWork(ClientId, Option<FaultKind>),
     /// It stops a holder until its lease has expired, although another fault ends the lock sooner.
     OutlastsLease,
     /// It stops a leader that keeps its lock.
@@ -392,6 +393,8 @@ pub enum Protection {
     Majority,
     /// The lock has no lease, and its connection stays open.
     Connection,
+    /// The lock has no lease, and the service has not noticed that its holder has crashed.
+    UnnoticedCrash,
     /// The lock has no lease, and TCP keepalive takes longer than the partition.
     Keepalive,
     /// The release has failed, and the holder's library keeps the lock.

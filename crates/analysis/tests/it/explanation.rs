@@ -212,6 +212,7 @@ fn shows(protection: Protection, kind: EventKind) -> bool {
         }
         Protection::Majority
         | Protection::Connection
+        | Protection::UnnoticedCrash
         | Protection::Keepalive
         | Protection::Pool
         | Protection::NoExpiry

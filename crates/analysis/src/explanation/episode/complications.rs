@@ -92,21 +92,24 @@ impl ChainBuilder<'_> {
     }
 
     /// Adds the faults that hold up the holder of the tenure at `index`, without which it would have
-    /// released its lock before the next fault of `chain`.
+    /// released its lock before the next fault of `chain`, or written before the lock ends.
     fn add_work_delays(&self, chain: &mut Chain, index: usize) {
         let run = self.run;
         let tenure = &run.tenures[index];
         for activity in run.trace.causes.activities_in(tenure.client, tenure.span) {
             let is_stall =
                 matches!(activity.activity, Activity::Paused | Activity::Hung | Activity::Writing);
-            let Some(stall) = run.chosen_faults().find(|fault| Some(fault.id) == activity.fault)
-            else {
+            let stall = run.chosen_faults().find(|fault| Some(fault.id) == activity.fault);
+            let Some(stall) = stall.filter(|stall| is_stall && !chain.names(stall)) else {
                 continue;
             };
-            let Some(next) = chain.faults().find(|next| stall.event < next.event) else { break };
-            let is_harmful = run.has_gone_wrong(index) || next.fault.kind.ends_process();
-            if is_stall && is_harmful && self.releases_without(stall.id, index, next.span.from) {
-                let role = FaultRole::DelaysWork(tenure.client, next.fault.kind);
+
+            let next = chain.faults().find(|next| stall.event < next.event).filter(|next| {
+                (run.has_gone_wrong(index) || next.fault.kind.ends_process())
+                    && self.releases_without(stall.id, index, next.span.from)
+            });
+            if next.is_some() || self.makes_write_late(stall.id, index) {
+                let role = FaultRole::DelaysWork(tenure.client, next.map(|next| next.fault.kind));
                 chain.add_complication(stall, Some(role));
             }
         }
@@ -284,8 +287,13 @@ impl EpisodeFaults<'_> {
         let profile = self.run.setup().profile();
         let is_ended_by_server = (tenure.ending_fault())
             .is_some_and(|ending| trace.causes[ending.id()].fault.target.server().is_some());
+        // A holder that reaches no server at all loses nothing by the faults of single ones.
+        let confirmed_at = attempt.renewals.last().copied().unwrap_or(tenure.span.from);
+        let is_silenced = streaks()
+            .any(|streak| streak.header.route.server().is_none() && confirmed_at <= streak.last);
         let is_majority_lost = is_ended_by_server
             || (attempt.aborted.is_some() || attempt.lock_lost_at.is_some())
+                && !is_silenced
                 && faults.clone().count() > (profile.servers - profile.majority()).into();
         if profile.servers > 1 && is_majority_lost {
             let role = Some(FaultRole::CostsServer(client));

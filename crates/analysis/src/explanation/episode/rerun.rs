@@ -84,6 +84,19 @@ impl ChainBuilder<'_> {
         })
     }
 
+    /// Returns whether the only write of the tenure at `index` arrives without the lock, and with it in the
+    /// run without `id`.
+    pub(super) fn makes_write_late(&self, id: FaultId, index: usize) -> bool {
+        let has_lock = |run: &Run| {
+            let attempt = run.holder_attempt(index)?;
+            Some((attempt.id, run.writes_of(attempt).next()?.has_lock))
+        };
+        let client = self.run.tenures[index].client;
+        !self.run.workload().is_leader()
+            && has_lock(self.run) == Some((client, false))
+            && has_lock(self.without(id)) == Some((client, true))
+    }
+
     /// Returns whether an update would be lost if the service had no lock-delay to speak of.
     pub(in crate::explanation) fn needs_lock_delay(&self) -> bool {
         let shortest = Some(Duration::from_millis(1));
@@ -187,10 +200,13 @@ fn ends_alike(one: &Run, other: &Run) -> bool {
         && (one.is_recurring() || clients.all(|id| one.has_written(id) == other.has_written(id)))
 }
 
-/// Returns what a headline says beyond the violations: whether a write needs luck, and whose are lost.
-fn details(run: &Run) -> (bool, Vec<ClientId>) {
+/// Returns what a verdict says beyond the violations: whether a write needs luck, how many updates or
+/// emails arrive without the lock, and whose writes are lost.
+fn details(run: &Run) -> (bool, usize, Vec<ClientId>) {
     let needs_luck = run.trace.outcome.late_accepted > 0 || unguarded_write(run).is_some();
-    (needs_luck, run.lost_writes(NEVER))
+    // How often a leader writes depends on when the simulation stops.
+    let unlocked = if run.workload().is_leader() { 0 } else { run.unlocked_writes().count() };
+    (needs_luck, unlocked, run.lost_writes(NEVER))
 }
 
 fn lock_end(run: &Run, index: usize) -> Time {

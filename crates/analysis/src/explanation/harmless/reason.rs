@@ -68,13 +68,17 @@ impl ChainBuilder<'_> {
         let target = observed.fault.target;
         let is_hit = |index: &usize| {
             let tenure = &run.tenures[*index];
-            let holders = run.attempts().filter(|attempt| attempt.tenure == Some(*index));
+            let holders = || run.attempts().filter(|attempt| attempt.tenure == Some(*index));
+            // A client that its fault keeps from learning of the grant is still a waiter.
+            let is_waiter = target.client() == Some(tenure.client)
+                && holders().all(|holder| holder.acquired_at >= Some(observed.span.to));
             let until =
-                holders.map(|holder| holder.hold_ended_at).max().unwrap_or(tenure.span.from);
+                holders().map(|holder| holder.hold_ended_at).max().unwrap_or(tenure.span.from);
             // What a server does to a lock does not depend on whether the holder is still at work.
             let until =
                 if target.client().is_none() && !observed.is_outage() { NEVER } else { until };
             affects(observed, tenure.client, run)
+                && !is_waiter
                 && observed.overlaps(tenure.span.from, until.min(tenure.span.to))
         };
         (0..run.tenures.len()).find(is_hit).map(|index| self.holder(index))
@@ -92,11 +96,6 @@ impl ChainBuilder<'_> {
             return HarmlessReason::Protected(holder.client, protection);
         }
 
-        if let Some(holder) = &holder
-            && let Some(kind) = masking_fault(holder, observed)
-        {
-            return HarmlessReason::Masked(holder.client, kind);
-        }
         let needs_lease = holder.as_ref().is_none_or(|holder| {
             run.workload().is_leader()
                 || run.writes_of(holder.attempt).all(|write| observed.span.to <= write.at)
@@ -105,6 +104,11 @@ impl ChainBuilder<'_> {
             && needs_lease
         {
             return HarmlessReason::RestartsLease(tenure.client);
+        }
+        if let Some(holder) = &holder
+            && let Some(kind) = masking_fault(holder, observed)
+        {
+            return HarmlessReason::Masked(holder.client, kind);
         }
         if blocks_nothing(run, observed) {
             let rival = rival_obstacle(run, observed);
@@ -282,7 +286,12 @@ fn reason_from_lock(holder: &Holder, observed: &ObservedFault) -> HarmlessReason
             | Protection::Keepalive
             | Protection::NoExpiry),
         ) => HarmlessReason::Protected(client, protection),
-        _ if kind == FaultKind::Pause && profile.has_grace_period() => HarmlessReason::GracePeriod,
+        _ if kind == FaultKind::Pause
+            && profile.has_grace_period()
+            && run.prolonged_leases().all(|(_, tenure)| tenure != holder.tenure) =>
+        {
+            HarmlessReason::GracePeriod
+        }
         _ => HarmlessReason::LockUnchanged(client),
     }
 }

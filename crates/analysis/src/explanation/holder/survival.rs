@@ -78,7 +78,16 @@ impl Holder<'_> {
             .filter(|last| !matches!(last.activity, Activity::Waiting(_)))
             .and_then(|last| last.fault);
         let halt = last_fault.map(|id| self.fault(id)).or(self.exit()).or(self.leak());
-        let threat = self.threat();
+        // Among several faults, the one that lets the lease expire is the greatest threat.
+        let expiry = self.attempt.lease_expired_at.filter(|at| {
+            *at < self.attempt.hold_ended_at && !self.run.is_lease_suspended(self.client, *at)
+        });
+        let lapse = self.faults.iter().find(|fault| {
+            self.run.has_several_faults()
+                && fault.fault.kind == FaultKind::Pause
+                && expiry.is_some_and(|at| fault.span.contains(at))
+        });
+        let threat = lapse.or(self.threat());
         if !self.is_stuck() {
             return self
                 .exit()
@@ -221,7 +230,10 @@ impl Holder<'_> {
 
         let is_partition =
             fault.is_some_and(|observed| observed.fault.kind == FaultKind::Partition);
+        let has_crashed = self.run.has_several_faults()
+            && fault.is_some_and(|observed| observed.fault.kind == FaultKind::Crash);
         match profile.protocol {
+            Protocol::Connection(_) if has_crashed => Protection::UnnoticedCrash,
             Protocol::Connection(_) if is_partition && !self.is_stuck() => Protection::Keepalive,
             Protocol::Connection(_) => Protection::Connection,
             _ if self.is_stuck()

@@ -102,7 +102,8 @@ impl VerdictWriter<'_> {
             FaultRole::StallsHolder if self.is_repeat(fault) => String::new(),
             FaultRole::StallsHolder => " while it holds the lock".into(),
             FaultRole::DelaysWork(holder, next) => {
-                format!(", so {holder} is not done before {}", other_fault(fault, next))
+                let end = next.map_or("its lock ends".into(), |next| other_fault(fault, next));
+                format!(", so {holder} is not done before {end}")
             }
             FaultRole::OutlastsLease => ", which is enough for its lease to expire".into(),
         }
