@@ -82,6 +82,11 @@ fn split(sh: &Shell, esbuild: &Path) -> Result<()> {
     remove_unused_exports(&mut module);
     ensure!(trap_on_panic(&mut module) > 0, "the core has no function that reports a panic");
     module.emit_wasm_file(&core)?;
+    for chunk in &split.split_modules {
+        let mut module = Module::from_file(chunk)?;
+        trap_on_panic(&mut module);
+        module.emit_wasm_file(chunk)?;
+    }
     optimize(sh, &[vec![core.clone()], split.split_modules].concat(), &target.join("optimized"))?;
     sh.copy_file(core, "dist")?;
 

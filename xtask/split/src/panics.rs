@@ -6,7 +6,7 @@
 use walrus::{FunctionKind, Module};
 
 /// The beginnings of the paths of the standard library's functions that do nothing but panic.
-const PANICS: [&str; 8] = [
+const PANICS: [&str; 11] = [
     "core::panicking::",
     "core::cell::panic_already_",
     "core::option::expect_failed",
@@ -14,7 +14,10 @@ const PANICS: [&str; 8] = [
     "core::result::unwrap_failed",
     "core::slice::index::slice_index_fail",
     "core::str::slice_error_fail",
+    "alloc::alloc::handle_alloc_error",
     "alloc::raw_vec::handle_error",
+    "alloc::sync::panic_arc_overflow",
+    "std::thread::local::panic_access_error",
 ];
 
 /// Replaces the body of each function that only panics with a trap, and returns their number.
@@ -33,8 +36,11 @@ pub fn trap_on_panic(module: &mut Module) -> usize {
     count
 }
 
-/// Returns whether a demangled name, such as `core[9f2c]::panicking::panic`, is one of [`PANICS`].
+/// Returns whether a name, such as `core[9f2c]::panicking::panic`, is one of [`PANICS`]. In a chunk, names
+/// are still mangled, and the function that forwards a call to the core has a suffix after a space.
 fn only_panics(name: &str) -> bool {
+    let symbol = name.split(' ').next().unwrap_or(name);
+    let name = rustc_demangle::demangle(symbol).to_string();
     let Some((root, path)) = name.split_once("::") else { return false };
     let library = root.split('[').next().unwrap_or(root);
     let name = format!("{library}::{path}");
@@ -54,6 +60,7 @@ mod tests {
         for name in [
             "core[9f2c]::panicking::panic_bounds_check",
             "core::option::unwrap_failed",
+            "_RNvNtCszmZzrkA6DC_4core9panicking18panic_bounds_check indirect_call_shim",
             "std[9f2c]::panicking::panic_count::is_zero_slow_path",
             "locksim_model[9f2c]::option::unwrap_failed",
         ] {
@@ -62,13 +69,13 @@ mod tests {
             function.finish(Vec::new(), &mut module.funcs);
         }
 
-        assert_eq!(trap_on_panic(&mut module), 2);
+        assert_eq!(trap_on_panic(&mut module), 3);
         let traps = module.funcs.iter_local().map(|(_, function)| {
             matches!(
                 function.block(function.entry_block()).instrs[..],
                 [(Instr::Unreachable(_), _)]
             )
         });
-        assert_eq!(Vec::from_iter(traps), [true, true, false, false]);
+        assert_eq!(Vec::from_iter(traps), [true, true, true, false, false]);
     }
 }
