@@ -19,7 +19,7 @@ pub(super) use self::rerun::Influence;
 use super::chain::{Chain, ChainBuilder};
 use super::step::{
     Ending, ExpiryCause, ExpiryTiming, FaultRole, LockEnd, LockHazard, Progress, Protection, Rival,
-    RivalAction, Step, StepKind,
+    RivalAction, Step, StepKind, Takeover,
 };
 use crate::assumption::hides_server;
 use crate::diagnosis::Cause;
@@ -95,6 +95,7 @@ impl Episodes {
         episodes.introduce_faults_once();
         episodes.add_remaining_faults(builder);
         episodes.keep_takeovers_in_order(run);
+        episodes.introduce_interim_holders(run);
         episodes
     }
 
@@ -275,6 +276,27 @@ impl Episodes {
                 }
             }
             chain.steps.compact_sort_by_key(|step| step.event);
+        }
+    }
+
+    /// Says that a client acquires the lock, if the worst episode passes over it to a later holder.
+    fn introduce_interim_holders(&mut self, run: &Run) {
+        let takeover = self.worst.steps.iter().find_map(|step| match step.kind {
+            StepKind::Rival(rival, Rival::Takeover(_)) => last_acquisition(run, rival, step.event),
+            _ => None,
+        });
+        let Some((first, (last, _))) = self.worst.tenure.zip(takeover) else { return };
+        let interim = self.others.iter_mut().find(|chain| chain.tenure == Some(first + 1));
+        if let Some(chain) = interim
+            && first + 1 < last
+            && let tenure = &run.tenures[first + 1]
+            && run.holder_attempt(first + 1).is_some()
+            && let Some(event) = run.acquired_event(tenure)
+            && event < chain.first_event()
+        {
+            let takeover = Takeover::plain(run.tenures[first].client);
+            let kind = StepKind::Rival(tenure.client, Rival::Takeover(takeover));
+            chain.complications.push(Step { event, kind });
         }
     }
 

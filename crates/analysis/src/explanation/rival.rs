@@ -217,8 +217,13 @@ impl Succession<'_> {
         let is_released = holder.tenure.end_reason == Some(LockEndReason::Released);
         let release = holder.obstacle(MessageTopic::Release, holder.tenure.span.from);
 
-        let until_restart =
-            next.restarted_at.map(|to| Interval { from: holder.tenure.span.to, to });
+        // A lease that the waiters time does not even begin to run out without a candidate.
+        let from = if run.setup().profile().is_timed_by_waiters() && run.has_several_faults() {
+            holder.attempt.hold_ended_at.min(holder.tenure.span.to)
+        } else {
+            holder.tenure.span.to
+        };
+        let until_restart = next.restarted_at.map(|to| Interval { from, to: to.max(from) });
         if let Some(span) = until_restart.filter(|span| span.duration() >= MIN_REPORTED_DELAY)
             && run.workload().is_leader()
             && run.setup().client_ids().all(|client| run.waits(client, span).next().is_none())

@@ -393,8 +393,6 @@ pub enum Protection {
     Majority,
     /// The lock has no lease, and its connection stays open.
     Connection,
-    /// The lock has no lease, and the service has not noticed that its holder has crashed.
-    UnnoticedCrash,
     /// The lock has no lease, and TCP keepalive takes longer than the partition.
     Keepalive,
     /// The release has failed, and the holder's library keeps the lock.
@@ -515,6 +513,23 @@ pub struct Takeover {
     pub overlaps: bool,
     /// What it does with the lock.
     pub action: RivalAction,
+}
+
+impl Takeover {
+    /// Returns a takeover from `predecessor` about which there is nothing more to say.
+    pub(super) fn plain(predecessor: ClientId) -> Takeover {
+        Takeover {
+            predecessor,
+            delay: None,
+            wait: None,
+            leaderless: None,
+            has_own_retry_loop: false,
+            servers: Vec::new(),
+            tokens: None,
+            overlaps: false,
+            action: RivalAction::Nothing,
+        }
+    }
 }
 
 /// The fencing tokens of two successive holders, or of two successive writes.

@@ -212,7 +212,6 @@ fn shows(protection: Protection, kind: EventKind) -> bool {
         }
         Protection::Majority
         | Protection::Connection
-        | Protection::UnnoticedCrash
         | Protection::Keepalive
         | Protection::Pool
         | Protection::NoExpiry

@@ -457,7 +457,7 @@ claims! {
     kept!(P::ServiceClock) => [with(longer_faults, is_kept)],
     kept!(P::Replicated) => [with(|params| params.lag = seconds(4), is_lost)],
     kept!(P::Majority) => [with(on_redis, is_lost)],
-    kept!(P::Connection | P::UnnoticedCrash) => [
+    kept!(P::Connection) => [
         with(on_redis, is_lost)
             .only(|run| run.params().scenario == Scenario::Pause && run.params().pause > seconds(5)),
     ],

@@ -81,8 +81,16 @@ impl<'a> Holder<'a> {
         }
 
         let mut fate = self.survival();
-        // A client that aborts has no use for the lock that it keeps.
-        if self.attempt.aborted.is_some() && !self.is_stuck() {
+        // A client that aborts has no use for the lock that it keeps, nor has a dead one whose run ends first.
+        let is_left = self.attempt.crashed_at.is_some()
+            && self.end_event.is_none()
+            && fate
+                .disruption
+                .as_ref()
+                .and_then(Step::fault)
+                .is_some_and(|observed| observed.fault.target.client() == Some(self.client))
+            && self.run.has_several_faults();
+        if (self.attempt.aborted.is_some() || is_left) && !self.is_stuck() {
             fate.lock = None;
         }
         fate

@@ -230,10 +230,7 @@ impl Holder<'_> {
 
         let is_partition =
             fault.is_some_and(|observed| observed.fault.kind == FaultKind::Partition);
-        let has_crashed = self.run.has_several_faults()
-            && fault.is_some_and(|observed| observed.fault.kind == FaultKind::Crash);
         match profile.protocol {
-            Protocol::Connection(_) if has_crashed => Protection::UnnoticedCrash,
             Protocol::Connection(_) if is_partition && !self.is_stuck() => Protection::Keepalive,
             Protocol::Connection(_) => Protection::Connection,
             _ if self.is_stuck()

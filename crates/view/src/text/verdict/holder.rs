@@ -465,9 +465,7 @@ impl VerdictWriter<'_> {
     pub(super) fn lock_kept(&self, holder: ClientId, protection: Protection) -> String {
         let mechanism = self.protection(holder, protection);
         match protection {
-            Protection::DoneInTime { .. }
-            | Protection::MinimumHold
-            | Protection::UnnoticedCrash => mechanism,
+            Protection::DoneInTime { .. } | Protection::MinimumHold => mechanism,
             Protection::NotRevoked { reason, covers_write, renews } => {
                 let acts =
                     match (covers_write, self.run.workload().is_scheduled()) {
@@ -579,9 +577,6 @@ impl VerdictWriter<'_> {
             }
             Protection::Connection => {
                 format!("{} has no lease, and {holder}’s connection stays open", connection.lock)
-            }
-            Protection::UnnoticedCrash => {
-                format!("{backend} has not noticed the crash, and the lock has no lease")
             }
             Protection::Leaked => {
                 format!(
