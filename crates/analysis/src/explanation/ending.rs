@@ -104,7 +104,10 @@ pub(super) fn overwrite(
         _ => None,
     };
 
-    let ending = Ending::Overwrite { writer, victim: victim.write.client, tokens, fencing_helps };
+    let exited_at = run.attempt_of(victim.sent.event).exited_at();
+    let is_posthumous = run.has_several_faults() && exited_at.is_some_and(|at| at < victim.at);
+    let victim = victim.write.client;
+    let ending = Ending::Overwrite { writer, victim, is_posthumous, tokens, fencing_helps };
     Step { event: accepted.event, kind: StepKind::Ending(write.client, ending) }
 }
 
@@ -188,6 +191,8 @@ fn near_miss(run: &Run, accepted: &AcceptedWrite) -> NearMissReason {
         NearMissReason::RecordedJob
     } else if let Some(other) = run.attempts().find(has_skipped) {
         NearMissReason::AlreadySkipped(other.id)
+    } else if is_down && !has_waiter && run.has_several_faults() {
+        NearMissReason::NoSuccessor
     } else if is_alone && !has_waiter && (is_down || run.has_several_faults()) {
         NearMissReason::NoContender
     } else if is_down {

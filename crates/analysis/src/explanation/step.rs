@@ -565,6 +565,8 @@ pub enum TakeoverDelay {
     PredecessorCheck(Duration),
     /// No client wants the lock until this one restarts.
     NoCandidate,
+    /// A pause or a partition of the client itself, of this kind, outlasts the previous lock.
+    OwnFault(FaultKind),
     /// The waiter notices only when it next polls.
     Polling,
     /// The waiter sleeps until the lease that it last saw would expire, because no message about a
@@ -603,6 +605,8 @@ pub enum Ending {
         writer: WriterState,
         /// The sender of the replaced write, which may be the client itself.
         victim: ClientId,
+        /// Whether the replaced write comes from a process that has since exited.
+        is_posthumous: bool,
         /// The tokens of the two writes, if storage checks them.
         tokens: Option<TokenPair>,
         /// Whether the run loses no write once fencing is switched on.
@@ -664,6 +668,8 @@ pub enum NearMissReason {
     SameUpdate,
     /// It arrives when no other client wants the lock.
     NoContender,
+    /// It arrives when no other client wants the lock, and none could acquire it either.
+    NoSuccessor,
     /// It arrives within its lease, which a server that has lost the lock waits out.
     RestartDelay {
         /// Whether the writer then releases its other keys, which frees the lock sooner.
@@ -719,6 +725,7 @@ impl NearMissReason {
             | NearMissReason::RecordedJob => false,
             NearMissReason::ServerDown
             | NearMissReason::NoContender
+            | NearMissReason::NoSuccessor
             | NearMissReason::SameUpdate
             | NearMissReason::AlreadySkipped(_)
             | NearMissReason::BeforeRead(_)

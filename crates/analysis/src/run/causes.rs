@@ -6,7 +6,7 @@ use locksim_model::causes::{
 };
 use locksim_model::event::{DisconnectionCause, LockEndReason, MessageTopic, Period};
 use locksim_model::fact::{AbandonReason, LeaseOrigin, MessageFate};
-use locksim_model::{ClientId, Duration, EventKind, Fault, Interval, Route, Time};
+use locksim_model::{ClientId, Duration, EventKind, Fault, FaultKind, Interval, Route, Time};
 use locksim_params::Scenario;
 
 use super::types::{
@@ -40,6 +40,16 @@ impl Run {
     /// Returns whether more than one of the [chosen faults](Self::chosen_faults) takes effect.
     pub fn has_several_faults(&self) -> bool {
         self.chosen_faults().count() > 1
+    }
+
+    /// Returns whether `fault` is a pause during which its process crashes.
+    pub fn is_cut_short(&self, fault: &ObservedFault) -> bool {
+        fault.fault.kind == FaultKind::Pause
+            && self.chosen_faults().any(|crash| {
+                (crash.fault.kind, crash.fault.target) == (FaultKind::Crash, fault.fault.target)
+                    && fault.event < crash.event
+                    && fault.span.contains(crash.span.from)
+            })
     }
 
     /// Returns whether `fault` is an outage or starts an election.

@@ -519,7 +519,7 @@ claims! {
     S::Rival(_, Rival::Takeover(Takeover { delay: Some(TakeoverDelay::SuspendedLease), .. })) => [
         with(on_redis, is_lost).only(|run| run.params().pause > seconds(5)),
     ],
-    S::Rival(_, Rival::Takeover(Takeover { delay: None | Some(TakeoverDelay::NoCandidate), .. })) => [
+    S::Rival(_, Rival::Takeover(Takeover { delay: None | Some(TakeoverDelay::NoCandidate | TakeoverDelay::OwnFault(_)), .. })) => [
         inherent("any client can acquire a free lock"),
     ],
     S::Rival(_, Rival::LeadsAgain { .. }) => [
@@ -583,6 +583,7 @@ claims! {
     S::Ending(_, Ending::Reacquires(_) | Ending::HarmlessWrite(_,
         NearMissReason::ServerDown
         | NearMissReason::NoContender
+        | NearMissReason::NoSuccessor
         | NearMissReason::SameUpdate
         | NearMissReason::AlreadySkipped(_)
         | NearMissReason::BeforeRead(_)

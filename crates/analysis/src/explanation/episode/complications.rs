@@ -100,15 +100,23 @@ impl ChainBuilder<'_> {
             let is_stall =
                 matches!(activity.activity, Activity::Paused | Activity::Hung | Activity::Writing);
             let stall = run.chosen_faults().find(|fault| Some(fault.id) == activity.fault);
-            let Some(stall) = stall.filter(|stall| is_stall && !chain.names(stall)) else {
-                continue;
+            let Some(stall) = stall.filter(|_| is_stall) else { continue };
+            // That the work is held up matters more than a renewal, if the holder then exits anyway.
+            let is_minor = |step: &Step| {
+                matches!(step.kind, StepKind::Complication(fault, role) if fault.id == stall.id
+                    && matches!(role, None | Some(FaultRole::BlocksRenewal(_) | FaultRole::StallsHolder)))
             };
+            let minor = chain.complications.iter().position(is_minor);
+            if minor.is_none() && chain.names(stall) {
+                continue;
+            }
 
             let next = chain.faults().find(|next| stall.event < next.event).filter(|next| {
-                (run.has_gone_wrong(index) || next.fault.kind.ends_process())
+                (next.fault.kind.ends_process() || minor.is_none() && run.has_gone_wrong(index))
                     && self.releases_without(stall.id, index, next.span.from)
             });
-            if next.is_some() || self.makes_write_late(stall.id, index) {
+            if next.is_some() || minor.is_none() && self.makes_write_late(stall.id, index) {
+                chain.complications.retain(|step| !is_minor(step));
                 let role = FaultRole::DelaysWork(tenure.client, next.map(|next| next.fault.kind));
                 chain.add_complication(stall, Some(role));
             }

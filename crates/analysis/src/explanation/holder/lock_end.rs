@@ -146,7 +146,10 @@ impl Holder<'_> {
     /// Explains an expiry by what became of the renewals since `period` began.
     fn expiry(&self, end: LockEndCause, period: LeasePeriod) -> Fate {
         let run = self.run;
-        let failure = self.obstacle(MessageTopic::Renewal, period.lease.from);
+        // A renewal that fails when the lease has already run out does not let it run out.
+        let failure =
+            (self.obstacle_before(MessageTopic::Renewal, period.lease.from, period.until))
+                .or_else(|| self.obstacle(MessageTopic::Renewal, period.lease.from));
         // A holder that stops only once its lease is over does not cause the expiry by stopping.
         let stopped_at = self.attempt.hold_ended_at;
         let has_stopped = stopped_at <= self.tenure.span.to

@@ -118,10 +118,21 @@ impl<'a> Holder<'a> {
     /// Returns the fault that is the last to end among those that make messages on `topic` fail from
     /// `since` on, while the tenure lasts. A server that does not end the tenure is ignored.
     pub fn obstacle(&self, topic: MessageTopic, since: Time) -> Option<&ObservedFault> {
+        self.obstacle_before(topic, since, NEVER)
+    }
+
+    /// Returns the [obstacle](Self::obstacle) among the faults that make a message fail before `limit`.
+    fn obstacle_before(
+        &self,
+        topic: MessageTopic,
+        since: Time,
+        limit: Time,
+    ) -> Option<&ObservedFault> {
         let deciding = self.tenure.end.and_then(|end| Some(end.period?.lease.server));
         let matters = |streak: &&FailedMessages| {
             since <= streak.last
                 && streak.first <= self.tenure.span.to
+                && streak.first < limit
                 && streak.header.route.server().is_none_or(|server| Some(server) == deciding)
         };
         let streaks = self.run.failed_messages(self.attempt, topic).filter(matters);

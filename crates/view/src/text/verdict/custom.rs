@@ -91,6 +91,9 @@ impl VerdictWriter<'_> {
             }
             FaultRole::ProlongsLock => ", which postpones the expiry of the lease".into(),
             FaultRole::ProlongsSession => ", which postpones the end of the session".into(),
+            FaultRole::EndsLock(_) if fault.fault.kind.is_clock_change() => {
+                ", which brings the expiry of the lease forward".into()
+            }
             FaultRole::EndsLock(holder) => {
                 format!(", which will end {}", own(holder, "lock"))
             }
@@ -99,7 +102,9 @@ impl VerdictWriter<'_> {
                 format!(", which will hold up {}", own(waiter, "request for the lock"))
             }
             FaultRole::MissesJob(job) => format!(", so it cannot start job {job} in time"),
-            FaultRole::StallsHolder if self.is_repeat(fault) => String::new(),
+            FaultRole::StallsHolder if self.is_repeat(fault) || self.run.is_cut_short(fault) => {
+                String::new()
+            }
             FaultRole::StallsHolder => " while it holds the lock".into(),
             FaultRole::DelaysWork(holder, next) => {
                 let end = next.map_or("its lock ends".into(), |next| other_fault(fault, next));

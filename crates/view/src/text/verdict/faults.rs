@@ -33,7 +33,9 @@ impl VerdictWriter<'_> {
 
     /// Describes a fault so that it cannot be taken for one that a step has named.
     fn further_fault(&self, fault: &ObservedFault) -> String {
-        let has_own_ending = fault.fault.restarts_client() || !self.in_all(fault).is_empty();
+        let has_own_ending = fault.fault.restarts_client()
+            || self.run.is_cut_short(fault)
+            || !self.in_all(fault).is_empty();
         let again = if self.is_repeat(fault) && !has_own_ending { " again" } else { "" };
         self.observed_fault(fault) + again
     }

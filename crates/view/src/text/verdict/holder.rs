@@ -21,10 +21,16 @@ use crate::text::phrases::{format_approx, format_duration, spell_number};
 use crate::text::precision::format_exact;
 use crate::text::services::{ReleaseText, clock_clause, release_text};
 
+/// What a client does whose crash cuts its pause short.
+const ENDLESS_PAUSE: &str = "pauses and never resumes";
+
 impl VerdictWriter<'_> {
     /// Describes a fault as it turned out, which is more specific than how it was configured.
     pub(super) fn observed_fault(&self, observed: &ObservedFault) -> String {
-        self.effect(observed) + self.in_all(observed)
+        match observed.fault.target.client() {
+            Some(client) if self.run.is_cut_short(observed) => format!("{client} {ENDLESS_PAUSE}"),
+            _ => self.effect(observed) + self.in_all(observed),
+        }
     }
 
     /// Returns the words that mark a duration as the total of several faults, if it is.
@@ -212,6 +218,9 @@ impl VerdictWriter<'_> {
         match observed.fault.kind {
             _ if progress == Progress::Exited => {
                 format!("{fault}, while the lock that {holder} did not release is still held")
+            }
+            FaultKind::Pause if self.run.is_cut_short(observed) => {
+                format!("{subject} {ENDLESS_PAUSE}{}", renewal(", so it cannot renew its lease"))
             }
             FaultKind::Pause if progress == Progress::Checked => {
                 let check = if has_lease {

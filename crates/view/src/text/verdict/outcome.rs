@@ -13,6 +13,7 @@ use locksim_model::{ClientId, Duration, FaultKind, StorageCheckKind, Time};
 
 use super::expiry::still_disconnected;
 use super::{VerdictWriter, sentence};
+use crate::text::faults::fault_noun;
 use crate::text::names::{join_with_and, sentence_case};
 use crate::text::phrases::{describe_rejection, format_approx, format_duration, next_token_suffix};
 
@@ -341,6 +342,9 @@ impl VerdictWriter<'_> {
                 "{who} first spends {} trying to reach {predecessor}. Then it",
                 format_approx(time)
             ),
+            (Some(TakeoverDelay::OwnFault(kind)), _) => {
+                format!("once its {} is over, {who}", fault_noun(kind))
+            }
             (Some(TakeoverDelay::NoCandidate), _) => {
                 format!("nobody campaigns until {client} has restarted. It")
             }
@@ -356,7 +360,17 @@ impl VerdictWriter<'_> {
     pub(super) fn ending(&self, client: ClientId, ending: Ending) -> String {
         let is_job = self.run.workload().is_scheduled();
         match ending {
-            Ending::Overwrite { writer, victim, tokens, fencing_helps } => {
+            Ending::Overwrite {
+                writer: WriterState::Successor(_),
+                victim,
+                is_posthumous: true,
+                tokens: None,
+                fencing_helps,
+            } => format!(
+                "the write of {victim}’s old process arrives. Then {}",
+                self.overwrite(client, WriterState::Unaware, victim, None, fencing_helps)
+            ),
+            Ending::Overwrite { writer, victim, tokens, fencing_helps, .. } => {
                 self.overwrite(client, writer, victim, tokens, fencing_helps)
             }
             Ending::Rejection(writer, rejected) => {
@@ -554,6 +568,9 @@ impl VerdictWriter<'_> {
                 )
             }
             NearMissReason::NoContender => format!("{write}, but {luck}nobody else wants it"),
+            NearMissReason::NoSuccessor => {
+                format!("{write}, but {luck}nobody else has acquired it")
+            }
             NearMissReason::RestartDelay { releases_keys: true } => format!(
                 "{write}, but the server stays down for a whole lease, so nobody else can acquire it before {client} releases its other keys"
             ),
