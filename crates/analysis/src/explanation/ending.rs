@@ -104,8 +104,11 @@ pub(super) fn overwrite(
         _ => None,
     };
 
-    let exited_at = run.attempt_of(victim.sent.event).exited_at();
-    let is_posthumous = run.has_several_faults() && exited_at.is_some_and(|at| at < victim.at);
+    let sender = run.attempt_of(victim.sent.event);
+    // A shutdown can wait for the reply to the write.
+    let is_posthumous = run.has_several_faults()
+        && sender.exited_at().is_some_and(|at| at < victim.at)
+        && sender.write_reply_at < Some(victim.at);
     let victim = victim.write.client;
     let ending = Ending::Overwrite { writer, victim, is_posthumous, tokens, fencing_helps };
     Step { event: accepted.event, kind: StepKind::Ending(write.client, ending) }
@@ -327,11 +330,16 @@ fn stop(run: &Run, attempt: &ClientAttempt) -> Option<(usize, WorkStopReason)> {
         AbandonReason::Expiry if is_session && is_resuming => WorkStopReason::Errors,
         AbandonReason::Expiry => WorkStopReason::ExpiryAtRenewal,
     });
+    let is_dropped = |streak: &FailedMessages| {
+        streak.fate != MessageFate::Delayed
+            && run.chosen_faults().any(|fault| fault.id == streak.fault)
+    };
+    let is_notified = setup.profile().notifies_holder()
+        && !run.failed_messages(attempt, MessageTopic::Notification).any(is_dropped);
+    let news = if is_notified { WorkStopReason::Notified } else { WorkStopReason::Reply };
     let signal = run.trace.events[..index].iter().rev().filter(is_own).find_map(|event| {
         Some(match event.kind {
-            EventKind::LossDetected { assumed: false, .. } if abandoned.is_none() => {
-                WorkStopReason::Notified
-            }
+            EventKind::LossDetected { assumed: false, .. } if abandoned.is_none() => news,
             EventKind::LossDetected { .. } | EventKind::Acquired { .. } => timeout,
             EventKind::SessionSuspended if event.at == at => WorkStopReason::Disconnected,
             EventKind::LocalLeaseExpired if setup.profile().has_lease() => {
@@ -353,6 +361,7 @@ fn stop(run: &Run, attempt: &ClientAttempt) -> Option<(usize, WorkStopReason)> {
         reason,
         WorkStopReason::Errors
             | WorkStopReason::Notified
+            | WorkStopReason::Reply
             | WorkStopReason::Disconnected
             | WorkStopReason::NoReply
     );

@@ -50,12 +50,14 @@ impl ChainBuilder<'_> {
             if self.influence(fault, episodes) != Influence::None {
                 HarmlessFault::Shifts(*fault, reason, Shift::Outcome)
             } else if self.changes_duration(fault, headline) {
-                let hits_candidate = matches!(
-                    reason,
-                    HarmlessReason::NotHolder(_)
-                        | HarmlessReason::DelaysWaiter(_)
-                        | HarmlessReason::OldProcess(_)
-                );
+                // In an overlap, a client without the lock can be a deposed leader.
+                let hits_candidate = matches!(headline, Headline::NoLeader(_))
+                    && matches!(
+                        reason,
+                        HarmlessReason::NotHolder(_)
+                            | HarmlessReason::DelaysWaiter(_)
+                            | HarmlessReason::OldProcess(_)
+                    );
                 let shift = if hits_candidate { Shift::Takeover } else { Shift::Duration };
                 HarmlessFault::Shifts(*fault, reason, shift)
             } else if self.changes_targets(fault, episodes) {
@@ -77,8 +79,8 @@ impl ChainBuilder<'_> {
 
     /// Returns whether the duration that `headline` states is noticeably different without `fault`.
     fn changes_duration(&self, fault: &ObservedFault, headline: &Headline) -> bool {
-        let measure = |run| headline.measure(run).unwrap_or_default();
-        let [with, without] = [self.run, self.without(fault.id)].map(measure);
+        let Some(with) = headline.measure(self.run) else { return false };
+        let without = headline.measure(self.without(fault.id)).unwrap_or_default();
         with.max(without).saturating_sub(with.min(without)) >= MIN_REPORTED_DELAY
     }
 

@@ -189,7 +189,17 @@ impl Headline {
     /// not depend on when the simulation stops.
     pub(super) fn measure(&self, run: &Run) -> Option<Duration> {
         let spans = match self {
-            Headline::NoLeader(_) => leaderless_gaps(run),
+            Headline::JobsMissed(..) | Headline::JobsBlocked(_) => {
+                let last = run.longest_missed_streak().last()?.due;
+                let has_end = run.accepted_writes.iter().any(|email| last <= email.at);
+                return match Headline::of_missed_jobs(run) {
+                    Headline::JobsMissed(.., time) | Headline::JobsBlocked(time) if has_end => {
+                        Some(time)
+                    }
+                    _ => None,
+                };
+            }
+            Headline::NoLeader(_) | Headline::LateCandidate(..) => leaderless_gaps(run),
             Headline::NoProgress(_) => run.gaps_in_progress(),
             Headline::WorkOverlap(_) | Headline::WorkOverlaps(_)
                 if !run.setup().has_unaware_leaders() =>

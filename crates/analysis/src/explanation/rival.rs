@@ -6,10 +6,12 @@ use locksim_model::{
     ClientId, Duration, Event, EventKind, Fault, FaultKind, Interval, ServerId, StorageCheck, Time,
 };
 
+use super::chain::ChainBuilder;
 use super::downtime::{Downtime, DowntimeCause, MIN_REPORTED_DELAY, is_significant};
 use super::holder::Holder;
 use super::step::{
-    Missed, Rival, RivalAction, SkipCause, Step, StepKind, Takeover, TakeoverDelay, TokenPair,
+    FaultRole, Missed, Rival, RivalAction, SkipCause, Step, StepKind, Takeover, TakeoverDelay,
+    TokenPair,
 };
 use crate::assumption::Assumption;
 use crate::run::{AcceptedWrite, ClientAttempt, Run};
@@ -17,6 +19,7 @@ use crate::sort::CompactSort as _;
 
 /// A holder and the client that acquires the lock after it.
 pub(super) struct Succession<'a> {
+    pub builder: &'a ChainBuilder<'a>,
     pub run: &'a Run,
     pub holder: &'a Holder<'a>,
     pub next: &'a ClientAttempt,
@@ -279,8 +282,9 @@ impl Succession<'_> {
             && target.server().is_none()
             && end <= afterward.to
             && self.next.restarted_at < Some(end)
-            && end.since(afterward.from) >= MIN_REPORTED_DELAY;
-        if is_own && self.run.has_several_faults() {
+            && end.since(afterward.from) >= MIN_REPORTED_DELAY
+            && self.run.has_several_faults();
+        if is_own && self.builder.confirms(last, FaultRole::DelaysHandover, self.holder.index) {
             Some(TakeoverDelay::OwnFault(kind))
         } else {
             None

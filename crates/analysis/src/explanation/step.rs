@@ -708,8 +708,10 @@ pub enum WorkStopReason {
     Timeout,
     /// The service answers its watch of the lock with errors.
     Errors,
-    /// The service tells it that the lock is lost.
+    /// The service tells it, without being asked, that the lock is lost.
     Notified,
+    /// The reply to one of its requests shows that the lock is lost.
+    Reply,
     /// Its library reports that it is disconnected.
     Disconnected,
     /// Storage does not reply to its write.

@@ -163,7 +163,7 @@ impl Run {
     }
 
     /// Shows the job periods from `now` to `until` in full, even if they repeat earlier ones,
-    /// because the reader may act in any of them.
+    /// because the reader may act in any of them. Every period from `now` on is featured.
     pub fn unfold(&mut self, now: Time, until: Time) {
         let events = &self.trace.events;
         let [from, to] = [now, until].map(|at| events.partition_point(|event| event.at < at));

@@ -106,16 +106,16 @@ impl ChainBuilder<'_> {
                 matches!(step.kind, StepKind::Complication(fault, role) if fault.id == stall.id
                     && matches!(role, None | Some(FaultRole::BlocksRenewal(_) | FaultRole::StallsHolder)))
             };
-            let minor = chain.complications.iter().position(is_minor);
-            if minor.is_none() && chain.names(stall) {
+            let has_minor_role = chain.complications.iter().any(is_minor);
+            if !has_minor_role && chain.names(stall) {
                 continue;
             }
 
             let next = chain.faults().find(|next| stall.event < next.event).filter(|next| {
-                (next.fault.kind.ends_process() || minor.is_none() && run.has_gone_wrong(index))
+                (next.fault.kind.ends_process() || !has_minor_role && run.has_gone_wrong(index))
                     && self.releases_without(stall.id, index, next.span.from)
             });
-            if next.is_some() || minor.is_none() && self.makes_write_late(stall.id, index) {
+            if next.is_some() || !has_minor_role && self.makes_write_late(stall.id, index) {
                 chain.complications.retain(|step| !is_minor(step));
                 let role = FaultRole::DelaysWork(tenure.client, next.map(|next| next.fault.kind));
                 chain.add_complication(stall, Some(role));
@@ -137,10 +137,9 @@ impl EpisodeFaults<'_> {
             }
             _ => None,
         };
-        let confirmed_at = attempt.renewals.last().copied().unwrap_or(tenure.span.from);
         let since = match period {
             Some(period) => Some(period.lease.from),
-            None if stopped_at.is_some() => Some(confirmed_at),
+            None if stopped_at.is_some() => Some(holder.confirmed_at()),
             None => None,
         };
 
@@ -296,9 +295,9 @@ impl EpisodeFaults<'_> {
         let is_ended_by_server = (tenure.ending_fault())
             .is_some_and(|ending| trace.causes[ending.id()].fault.target.server().is_some());
         // A holder that reaches no server at all loses nothing by the faults of single ones.
-        let confirmed_at = attempt.renewals.last().copied().unwrap_or(tenure.span.from);
-        let is_silenced = streaks()
-            .any(|streak| streak.header.route.server().is_none() && confirmed_at <= streak.last);
+        let is_silenced = streaks().any(|streak| {
+            streak.header.route.server().is_none() && holder.confirmed_at() <= streak.last
+        });
         let is_majority_lost = is_ended_by_server
             || (attempt.aborted.is_some() || attempt.lock_lost_at.is_some())
                 && !is_silenced

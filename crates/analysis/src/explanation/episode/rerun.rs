@@ -1,5 +1,5 @@
-//! Checks what an explanation says about a fault against the run without it. The records show what a
-//! fault has blocked, but not whether another one would have done the same.
+//! Checks what an explanation says about a fault, or a lock-delay, against the run without it. The records
+//! show what it has blocked, but not whether something else would have done the same.
 
 use locksim_model::causes::{FaultId, ObservedFault};
 use locksim_model::event::LockEndReason;
@@ -48,7 +48,12 @@ impl ChainBuilder<'_> {
 
     /// Returns whether a fault has `role` for the tenure at `index`. A role that says that the lock ends or
     /// moves on later, or that a write is dropped, needs a rerun that shows it. Any other states a record.
-    pub(super) fn confirms(&self, id: FaultId, role: FaultRole, index: usize) -> bool {
+    pub(in crate::explanation) fn confirms(
+        &self,
+        id: FaultId,
+        role: FaultRole,
+        index: usize,
+    ) -> bool {
         let tenure = &self.run.tenures[index];
         let (moment, least_delay): (fn(&Run, usize) -> Time, _) = match role {
             // A lease that is followed by a renewal or a release would have expired first.

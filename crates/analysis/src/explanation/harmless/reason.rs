@@ -174,14 +174,21 @@ fn rival_obstacle(run: &Run, observed: &ObservedFault) -> Option<FaultKind> {
     Some(causes[streak.fault].fault.kind)
 }
 
+fn renews(holder: &Holder) -> bool {
+    holder.run.setup().clients[holder.client].renewal != RenewalPolicy::Never
+}
+
 /// Returns the kind of the other fault that silences `holder` until its lease expires, while `observed`
 /// would have blocked its renewals.
 fn masking_fault(holder: &Holder, observed: &ObservedFault) -> Option<FaultKind> {
     let Holder { run, client, tenure, attempt, .. } = *holder;
     let causes = &run.trace.causes;
     let has_lapsed = attempt.lease_expired_at.is_some() || attempt.aborted.is_some();
-    let renews = run.setup().clients[client].renewal != RenewalPolicy::Never;
-    if !(observed.blocks_messages() && has_lapsed && renews && run.setup().profile().has_lease()) {
+    if !(observed.blocks_messages()
+        && has_lapsed
+        && renews(holder)
+        && run.setup().profile().has_lease())
+    {
         return None;
     }
 
@@ -197,7 +204,9 @@ fn masking_fault(holder: &Holder, observed: &ObservedFault) -> Option<FaultKind>
             let stop = causes.activity_before(client, end)?;
             let is_stopped = matches!(stop.activity, Activity::Paused | Activity::Dead);
             // A short fault before the stop may simply fall between two renewals.
-            let is_covered = stop.span.from <= observed.span.from || is_lost(holder, observed);
+            let mut renewals = run.failed_messages(attempt, MessageTopic::Renewal);
+            let is_covered = stop.span.from <= observed.span.from
+                || is_lost(holder, observed) && renewals.all(|streak| streak.fault != observed.id);
             if !(is_stopped && is_covered) {
                 return None;
             }
@@ -253,10 +262,9 @@ fn reason_from_lock(holder: &Holder, observed: &ObservedFault) -> HarmlessReason
     }
     if is_lost(holder, observed) {
         let has_sent = attempt.write_sent_at.is_some_and(|at| at <= span.from);
-        let renews = run.setup().clients[client].renewal != RenewalPolicy::Never;
         return if kind == FaultKind::Pause && has_sent && !run.workload().is_leader() {
             HarmlessReason::AlreadySent(client)
-        } else if observed.blocks_messages() && profile.expires() && !renews {
+        } else if observed.blocks_messages() && profile.expires() && !renews(holder) {
             HarmlessReason::NeverRenews(client)
         } else {
             HarmlessReason::NoBlockedRenewal(client)

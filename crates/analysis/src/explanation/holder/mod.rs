@@ -115,6 +115,11 @@ impl<'a> Holder<'a> {
         self.faults.iter().find(|fault| fault.id == id).unwrap_or(&self.run.trace.causes[id])
     }
 
+    /// Returns when the last renewal was confirmed, or else when the tenure began.
+    pub fn confirmed_at(&self) -> Time {
+        self.attempt.renewals.last().copied().unwrap_or(self.tenure.span.from)
+    }
+
     /// Returns the fault that is the last to end among those that make messages on `topic` fail from
     /// `since` on, while the tenure lasts. A server that does not end the tenure is ignored.
     pub fn obstacle(&self, topic: MessageTopic, since: Time) -> Option<&ObservedFault> {

@@ -142,5 +142,8 @@ fn join_faults(clauses: &[String]) -> String {
         let amounts = group[1..].iter().map(|later| &later[stem(later).unwrap_or(0)..]);
         amounts.fold(group[0].clone(), |text, amount| text + " and then" + amount)
     });
-    join_clauses(&merged.collect::<Vec<String>>())
+    match merged.collect::<Vec<String>>().as_slice() {
+        pair @ [first, _] if first.contains(" and ") => pair.join(", and "),
+        clauses => join_clauses(clauses),
+    }
 }

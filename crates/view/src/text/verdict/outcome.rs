@@ -345,6 +345,11 @@ impl VerdictWriter<'_> {
             (Some(TakeoverDelay::OwnFault(kind)), _) => {
                 format!("once its {} is over, {who}", fault_noun(kind))
             }
+            (Some(TakeoverDelay::NoCandidate), _) if self.setup.profile().is_timed_by_waiters() => {
+                format!(
+                    "nobody even watches the Lease until {client} has restarted. In the end, it"
+                )
+            }
             (Some(TakeoverDelay::NoCandidate), _) => {
                 format!("nobody campaigns until {client} has restarted. It")
             }
@@ -367,7 +372,7 @@ impl VerdictWriter<'_> {
                 tokens: None,
                 fencing_helps,
             } => format!(
-                "the write of {victim}’s old process arrives. Then {}",
+                "the write that {victim} sent before it exited arrives. Then {}",
                 self.overwrite(client, WriterState::Unaware, victim, None, fencing_helps)
             ),
             Ending::Overwrite { writer, victim, tokens, fencing_helps, .. } => {
@@ -638,13 +643,13 @@ impl VerdictWriter<'_> {
             ) => {
                 format!("its {} times out and assumes that the lock is lost", self.renewer)
             }
-            (WorkStopReason::Notified, _) if self.setup.profile().notifies_holder() => {
+            (WorkStopReason::Notified, _) => {
                 format!("{backend} notifies it through its watch on the lock")
             }
-            (WorkStopReason::Notified, _) if !self.setup.profile().has_lease() => {
+            (WorkStopReason::Reply, _) if !self.setup.profile().has_lease() => {
                 "its next periodic check shows that the lock is lost".into()
             }
-            (WorkStopReason::Notified, _) => {
+            (WorkStopReason::Reply, _) => {
                 format!("its next request to {backend} shows that the lock is lost")
             }
             (WorkStopReason::StillDisconnected(cause), _) => format!(
