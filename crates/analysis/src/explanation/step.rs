@@ -114,6 +114,8 @@ pub enum FaultRole {
     DelaysHandover,
     /// It makes the service unavailable during the handover, which would take as long without it.
     SurroundsHandover,
+    /// It would let the lease of this holder expire, if a partition did not.
+    AlsoExpiresLease(ClientId),
     /// It keeps this waiter from the lock.
     BlocksWaiter(ClientId),
     /// It keeps its client from running this job.

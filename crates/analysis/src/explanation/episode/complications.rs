@@ -71,6 +71,14 @@ impl ChainBuilder<'_> {
             if is_stated && !chain.names(fault) {
                 chain.hidden_servers.push(*fault);
             }
+            let role = match (role, chain.tenure) {
+                (Some(FaultRole::DelaysHandover | FaultRole::SurroundsHandover), Some(index))
+                    if self.also_expires_lease(fault, index) =>
+                {
+                    Some(FaultRole::AlsoExpiresLease(run.tenures[index].client))
+                }
+                _ => role,
+            };
             chain.add_complication(fault, role);
         }
         for Step { kind, .. } in chain.steps.iter_mut().chain(&mut chain.complications) {

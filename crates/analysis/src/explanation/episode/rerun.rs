@@ -2,7 +2,7 @@
 //! show what it has blocked, but not whether something else would have done the same.
 
 use locksim_model::causes::{FaultId, ObservedFault};
-use locksim_model::event::LockEndReason;
+use locksim_model::event::{LockEndReason, MessageTopic};
 use locksim_model::{
     ClientId, Duration, EventKind, Fault, FaultKind, Interval, Outcome, OutcomeClass, Property,
     Time, Trace,
@@ -87,6 +87,24 @@ impl ChainBuilder<'_> {
                 && tenure.end_reason == Some(LockEndReason::Released)
                 && tenure.span.to <= deadline
         })
+    }
+
+    /// Returns whether a partition drops the last renewals of the tenure at `index`, whose lease would expire
+    /// because of `outage` without it.
+    pub(super) fn also_expires_lease(&self, outage: &ObservedFault, index: usize) -> bool {
+        let silencing = |run: &Run| {
+            let attempt = run.holder_attempt(index)?;
+            let last = run.failed_messages(attempt, MessageTopic::Renewal).next_back()?;
+            let has_expired = run.tenures[index].end_reason == Some(LockEndReason::Expired)
+                && attempt.renewals.last() < Some(&last.last);
+            has_expired.then_some(run.trace.causes[last.fault])
+        };
+        outage.is_outage()
+            && silencing(self.run).is_some_and(|partition| {
+                partition.fault.kind == FaultKind::Partition
+                    && silencing(self.without(partition.id))
+                        .is_some_and(|other| other.span == outage.span)
+            })
     }
 
     /// Returns whether the only write of the tenure at `index` arrives without the lock, and with it in the

@@ -222,6 +222,9 @@ fn reason_from_write(holder: &Holder, observed: &ObservedFault) -> Option<Harmle
     let Holder { run, client, attempt, .. } = *holder;
     let Fault { kind, target, .. } = observed.fault;
     let span = observed.span;
+    if run.setup().profile().servers > 1 && target.server().is_some() {
+        return None;
+    }
     // A delay waits for the next write, which a later job can send under the same lock.
     let write = match target.writer() {
         Some(_) => {

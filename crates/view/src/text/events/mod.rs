@@ -43,6 +43,7 @@ pub fn describe_event(event: &AnnotatedEvent, style: NarrationStyle, run: &Run) 
         setup,
         params: run.params(),
         at: event.at,
+        end: run.trace.end,
         replaced_client: replaced_client(event, run),
         service_text: service_text(setup.service.kind()),
     };
@@ -74,6 +75,8 @@ struct Narrator<'a> {
     setup: &'a Setup,
     params: &'a Params,
     at: Time,
+    /// When the simulation stops.
+    end: Time,
     /// The client whose previous process the event is about, if any.
     replaced_client: Option<ClientId>,
     service_text: &'static ServiceText,
@@ -120,8 +123,9 @@ impl Narrator<'_> {
         let activity =
             if self.setup.workload.kind().is_scheduled() { "run the job" } else { "act as leader" };
         let later = if *first == overlap.clients { "" } else { ". At least two clients do so" };
+        let bound = if overlap.is_endless(self.setup, self.end) { "at least " } else { "" };
         format!(
-            "Clients {} now {all} {activity}{later} for {}.",
+            "Clients {} now {all} {activity}{later} for {bound}{}.",
             join_clients(first),
             format_approx(overlap.span.duration())
         )

@@ -98,6 +98,9 @@ impl VerdictWriter<'_> {
                 format!(", which will end {}", own(holder, "lock"))
             }
             FaultRole::DelaysHandover => ", which delays the handover of the lock".into(),
+            FaultRole::AlsoExpiresLease(holder) => {
+                format!(", which alone would let {holder}’s lease expire")
+            }
             FaultRole::BlocksWaiter(waiter) => {
                 format!(", which will hold up {}", own(waiter, "request for the lock"))
             }

@@ -106,6 +106,11 @@ impl VerdictWriter<'_> {
         }
     }
 
+    /// Returns the words that mark a duration as cut off by the end of the simulation, if it is.
+    fn overlap_bound(&self, overlap: &Overlap) -> &'static str {
+        if overlap.is_endless(self.setup, self.run.trace.end) { "at least " } else { "" }
+    }
+
     fn single_overlap(&self, overlap: &Overlap) -> String {
         let has_same_clients = overlap.first_clients == overlap.clients;
         let subject = match (self.run.workload().is_scheduled(), has_same_clients) {
@@ -114,8 +119,7 @@ impl VerdictWriter<'_> {
             (true, false) => "Two or more jobs".into(),
             (false, false) => "Two or more leaders".into(),
         };
-        let is_endless = self.setup.has_unaware_leaders() && self.run.trace.end <= overlap.span.to;
-        let bound = if is_endless { "at least " } else { "" };
+        let bound = self.overlap_bound(overlap);
         format!("{subject} overlap for {bound}{}", format_approx(overlap.span.duration()))
     }
 
@@ -139,7 +143,9 @@ impl VerdictWriter<'_> {
             }
             Headline::WorkOverlaps(overlaps) => {
                 let subject = if workload.is_scheduled() { "Jobs" } else { "Leaders" };
-                format!("{subject} overlap {}", describe_intervals(*overlaps))
+                let bound =
+                    self.run.work_overlaps.last().map_or("", |last| self.overlap_bound(last));
+                format!("{subject} overlap {}", describe_intervals(*overlaps, bound))
             }
             Headline::WorkOverlap(overlap) => self.single_overlap(overlap),
             Headline::LeaseOverlap(clients) if self.run.stale_holder().is_some() => {
@@ -193,12 +199,12 @@ impl VerdictWriter<'_> {
                 };
                 format!("{} down {when}", clients_do(clients, "step"))
             }
-            Headline::NoLeader(gaps) => format!("No leader {}", describe_intervals(*gaps)),
+            Headline::NoLeader(gaps) => format!("No leader {}", describe_intervals(*gaps, "")),
             Headline::NoLeaderLeft => "No candidate is left to lead".into(),
             Headline::LateCandidate(client, time) => {
                 format!("Client {client} waits for {} without a leader", format_approx(*time))
             }
-            Headline::NoProgress(gaps) => format!("No progress {}", describe_intervals(*gaps)),
+            Headline::NoProgress(gaps) => format!("No progress {}", describe_intervals(*gaps, "")),
             Headline::LeaderChanges(client) => format!("Client {client} takes over"),
             Headline::LeaderRemains(client) => format!("Client {client} remains leader"),
             Headline::JobsDone => "Each email arrives once".into(),
@@ -219,9 +225,9 @@ impl VerdictWriter<'_> {
     }
 }
 
-/// Returns "for 5 s" or "twice, for 11 s in all".
-fn describe_intervals(IntervalSummary { count, total }: IntervalSummary) -> String {
-    let total = format_approx(total);
+/// Returns "for 5 s" or "twice, for 11 s in all", with `bound` before the duration.
+fn describe_intervals(IntervalSummary { count, total }: IntervalSummary, bound: &str) -> String {
+    let total = [bound, &format_approx(total)].concat();
     match count {
         1 => format!("for {total}"),
         _ => format!("{}, for {total} in all", format_times(count)),

@@ -151,7 +151,17 @@ impl VerdictWriter<'_> {
         reason: SkipReason,
         blocker: Option<SkipCause>,
     ) -> String {
+        let profile = self.setup.profile();
         match (reason, blocker) {
+            (_, Some(SkipCause::Denied(Blocker::Holder(holder))))
+                if profile.is_timed_by_waiters()
+                    && self.run.has_several_faults()
+                    && (holder == client
+                        || self.run.is_lock_left_behind(holder, client, period)) =>
+            {
+                let lease = format_duration(profile.granted_lease);
+                format!("it has not yet watched {holder}’s old Lease for {lease}")
+            }
             (_, Some(SkipCause::Denied(Blocker::Holder(holder)))) if holder == client => {
                 "its own lock is still held".into()
             }
@@ -173,7 +183,7 @@ impl VerdictWriter<'_> {
             (_, Some(SkipCause::OwnWithdrawal)) => {
                 "it is still trying to withdraw its previous request".into()
             }
-            (SkipReason::LockDenied, None) if self.setup.profile().is_once_per_period() => {
+            (SkipReason::LockDenied, None) if profile.is_once_per_period() => {
                 "the lock records that the job has already run".into()
             }
             (SkipReason::LockDenied, _) => "it cannot acquire the lock".into(),
