@@ -214,7 +214,7 @@ impl Assumption {
             {
                 false
             }
-            (_, Some(other)) => other != *run.setup() && rerun(other) != outcome.class(),
+            (_, Some(other)) => !run.resolved.has_setup(&other) && rerun(other) != outcome.class(),
             (ImmediatePromotion | NoKnownReplica, None) => {
                 run.tenures.iter().any(|tenure| tenure.ending_fault().is_some())
             }

@@ -207,6 +207,7 @@ impl fmt::Display for Time {
 
 /// A half-open time interval.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
 pub struct Interval {
     /// The inclusive start.
     pub from: Time,

@@ -13,6 +13,7 @@ use locksim_check::text::{describe_change, duration_name};
 
 /// The label of the next-step button.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
 pub struct ButtonLabel {
     /// The main text: either the expected result or a question.
     pub title: String,

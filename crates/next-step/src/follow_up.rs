@@ -11,6 +11,7 @@ use super::{ButtonLabel, NextStep, button_label, next_step, step_after_fencing};
 
 /// What to suggest after a run, and the fault durations that cause a lost update.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
 pub struct FollowUp {
     /// The main button of the main page, which leads through the experiments to the lesson.
     pub on_page: Suggestion,
@@ -23,6 +24,7 @@ pub struct FollowUp {
 
 /// A step that a button offers.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
 pub struct Suggestion {
     /// The button's label.
     pub button: ButtonLabel,

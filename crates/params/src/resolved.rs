@@ -9,7 +9,7 @@ use crate::validation::ValidationIssue;
 ///
 /// Use the [`setup`](Self::setup) for any information about the run. Use the
 /// [`params`](Self::params) only to display or edit a URL parameter.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, Eq, Debug)]
 pub struct Resolved {
     params: Params,
     setup: Setup,
@@ -35,6 +35,12 @@ impl Params {
     }
 }
 
+impl PartialEq for Resolved {
+    fn eq(&self, other: &Resolved) -> bool {
+        self.params == other.params && self.has_setup(&other.setup)
+    }
+}
+
 impl Default for Resolved {
     fn default() -> Resolved {
         Params::default().resolve()
@@ -54,6 +60,13 @@ impl Resolved {
     /// Returns the setup that the parameters describe.
     pub fn setup(&self) -> &Setup {
         &self.setup
+    }
+
+    /// Returns whether the parameters describe `setup`. Each crate that compares two setups itself adds
+    /// 2 kB to the page.
+    #[inline(never)]
+    pub fn has_setup(&self, setup: &Setup) -> bool {
+        self.setup == *setup
     }
 
     /// Returns the setup that the same parameters describe without their library.

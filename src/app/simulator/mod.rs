@@ -158,7 +158,7 @@ fn Experiments(class: &'static str) -> impl IntoView {
     let link = move |(label, query): (&'static str, &'static str)| {
         let run = *Query::parse(query).0.run().setup();
         let is_current =
-            move || *url.described_run().setup() == run && !mode.get().is_client_view();
+            move || url.described_run().has_setup(&run) && !mode.get().is_client_view();
         let aria_current = move || if is_current() { Some("true") } else { None };
         view! { <a href=["?", query].concat() data-id=label aria-current=aria_current>{label}</a> }
     };

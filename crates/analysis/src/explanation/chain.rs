@@ -398,8 +398,7 @@ impl<'a> ChainBuilder<'a> {
         };
         let conflict = ending.filter(collides).or(rejection.as_ref());
         let downtime = self.downtime_ended_by(next);
-        let downtime = downtime.as_ref();
-        Succession { builder: self, run, holder, next, ending, conflict, downtime }.step()
+        Succession { run, holder, next, ending, conflict, downtime: downtime.as_ref() }.step()
     }
 
     /// Returns the downtime that ends when `next` acquires the lock, if it matters.

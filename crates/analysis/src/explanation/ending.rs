@@ -95,7 +95,7 @@ pub(super) fn overwrite(
         };
 
     let fenced = run.resolved.edit(|params| params.storage = StorageCheckKind::Fencing);
-    let fencing_helps = fenced.setup() != run.setup()
+    let fencing_helps = !fenced.has_setup(run.setup())
         && Outcome::with_budget(fenced.setup(), budget).lost_updates == 0;
 
     let is_fenced = run.setup().check.kind() == StorageCheckKind::Fencing;

@@ -228,9 +228,12 @@ impl Episodes {
 
     /// Keeps an episode within the worst one from running ahead to a handover. That is one which follows
     /// the lost write or the end of the new holder's earlier attempt, or which the worst episode tells too.
+    /// Nor may an episode pass over the tenure of a later one.
     fn drop_late_handovers(&mut self, run: &Run) {
         let events = &run.trace.events;
+        let told = Vec::from_iter(self.others.iter().map(|chain| chain.tenure));
         for chain in &mut self.others {
+            let own = chain.tenure;
             let first = chain.first_event();
             let later = self.worst.steps.iter().filter(|step| first < step.event);
             let acquisition = |step: &Step| match step.kind {
@@ -247,7 +250,10 @@ impl Episodes {
                 _ => acquisition(worst) == acquisition(handover),
             };
             chain.steps.retain(|step| {
-                acquisition(step).is_none() || !later.clone().any(|worst| rules_out(worst, step))
+                let next = acquisition(step);
+                let passes_over = told.iter().any(|other| own < *other && *other < next);
+                next.is_none()
+                    || !(passes_over || later.clone().any(|worst| rules_out(worst, step)))
             });
         }
     }

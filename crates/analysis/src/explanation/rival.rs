@@ -3,15 +3,13 @@
 use locksim_model::activity::Blocker;
 use locksim_model::event::{AbortReason, LockEndReason, MessageTopic, Period, SkipReason};
 use locksim_model::{
-    ClientId, Duration, Event, EventKind, Fault, FaultKind, Interval, ServerId, StorageCheck, Time,
+    ClientId, Duration, Event, EventKind, FaultKind, Interval, ServerId, StorageCheck, Time,
 };
 
-use super::chain::ChainBuilder;
 use super::downtime::{Downtime, DowntimeCause, MIN_REPORTED_DELAY, is_significant};
 use super::holder::Holder;
 use super::step::{
-    FaultRole, Missed, Rival, RivalAction, SkipCause, Step, StepKind, Takeover, TakeoverDelay,
-    TokenPair,
+    Missed, Rival, RivalAction, SkipCause, Step, StepKind, Takeover, TakeoverDelay, TokenPair,
 };
 use crate::assumption::Assumption;
 use crate::run::{AcceptedWrite, ClientAttempt, Run};
@@ -19,7 +17,6 @@ use crate::sort::CompactSort as _;
 
 /// A holder and the client that acquires the lock after it.
 pub(super) struct Succession<'a> {
-    pub builder: &'a ChainBuilder<'a>,
     pub run: &'a Run,
     pub holder: &'a Holder<'a>,
     pub next: &'a ClientAttempt,
@@ -67,7 +64,6 @@ impl Succession<'_> {
                     | TakeoverDelay::PartitionedRelease
                     | TakeoverDelay::Election(_)
                     | TakeoverDelay::NoNotification
-                    | TakeoverDelay::OwnFault(_)
             )
         );
         let costs_only_time = self.ending.is_none()
@@ -268,27 +264,7 @@ impl Succession<'_> {
         if is_delayed_by_outage {
             return self.recovery(whole);
         }
-        self.own_fault(Interval { from: holder.tenure.span.to, ..whole })
-            .or_else(|| self.own_delay(afterward))
-    }
-
-    /// Returns the pause or partition that keeps the next client from a lock that is free `afterward`.
-    fn own_fault(&self, afterward: Interval) -> Option<TakeoverDelay> {
-        let causes = &self.run.trace.causes;
-        let last = causes.activities_in(self.next.id, afterward).rev().find_map(|own| own.fault)?;
-        let Fault { kind, target, .. } = causes[last].fault;
-        let end = causes[last].span.to;
-        let is_own = matches!(kind, FaultKind::Pause | FaultKind::Partition)
-            && target.server().is_none()
-            && end <= afterward.to
-            && self.next.restarted_at < Some(end)
-            && end.since(afterward.from) >= MIN_REPORTED_DELAY
-            && self.run.has_several_faults();
-        if is_own && self.builder.confirms(last, FaultRole::DelaysHandover, self.holder.index) {
-            Some(TakeoverDelay::OwnFault(kind))
-        } else {
-            None
-        }
+        self.own_delay(afterward)
     }
 
     /// Returns the delay that the next client causes itself. `afterward` is the part of its wait

@@ -127,6 +127,7 @@ impl SceneSpec {
 
 /// The verdicts on the runs of a scene.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
 pub struct Verdicts {
     /// The verdict on the primary run.
     pub primary: Verdict,

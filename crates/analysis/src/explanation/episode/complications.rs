@@ -49,6 +49,7 @@ impl ChainBuilder<'_> {
             if run.has_several_faults() && run.workload().is_leader() && !chain.has(has_ended) {
                 chain.complications.extend(ending::abort(run, holder.attempt));
             }
+            self.blame_own_fault(chain, index);
             faults.add_lock_faults(&holder);
             faults.add_server_faults(&holder);
             faults.add_holder_faults(&holder);

@@ -48,12 +48,7 @@ impl ChainBuilder<'_> {
 
     /// Returns whether a fault has `role` for the tenure at `index`. A role that says that the lock ends or
     /// moves on later, or that a write is dropped, needs a rerun that shows it. Any other states a record.
-    pub(in crate::explanation) fn confirms(
-        &self,
-        id: FaultId,
-        role: FaultRole,
-        index: usize,
-    ) -> bool {
+    pub(super) fn confirms(&self, id: FaultId, role: FaultRole, index: usize) -> bool {
         let tenure = &self.run.tenures[index];
         let (moment, least_delay): (fn(&Run, usize) -> Time, _) = match role {
             // A lease that is followed by a renewal or a release would have expired first.

@@ -1,15 +1,58 @@
 //! Finds the faults that an episode needs because they hit other clients than its holder.
 
 use locksim_model::activity::{Activity, Blocker};
+use locksim_model::causes::ObservedFault;
 use locksim_model::event::{LockEndReason, MessageTopic};
-use locksim_model::{ClientId, Duration, Interval, Time};
+use locksim_model::{ClientId, Duration, FaultKind, Interval, Time};
 
 use super::complications::EpisodeFaults;
+use crate::explanation::chain::{Chain, ChainBuilder};
+use crate::explanation::downtime::MIN_REPORTED_DELAY;
 use crate::explanation::rival::silence_start;
 use crate::explanation::step::{
     Ending, ExpiryCause, FaultRole, LockEnd, NodeFailureTiming, Rival, SkipCause, StepKind,
+    TakeoverDelay,
 };
 use crate::run::NEVER;
+
+impl ChainBuilder<'_> {
+    /// Blames the takeover after the tenure at `index` on a pause or partition of the next client, if one
+    /// keeps it from the free lock, and neither the service nor the old holder does.
+    pub(super) fn blame_own_fault(&self, chain: &mut Chain, index: usize) {
+        for step in &mut chain.steps {
+            if let StepKind::Rival(client, Rival::Takeover(takeover)) = &mut step.kind
+                && matches!(
+                    takeover.delay,
+                    None | Some(
+                        TakeoverDelay::Polling
+                            | TakeoverDelay::NoNotification
+                            | TakeoverDelay::PredecessorCheck(_)
+                    )
+                )
+                && let Some(kind) = self.own_fault(*client, index)
+            {
+                takeover.delay = Some(TakeoverDelay::OwnFault(kind));
+                takeover.wait = None;
+            }
+        }
+    }
+
+    fn own_fault(&self, client: ClientId, index: usize) -> Option<FaultKind> {
+        let run = self.run;
+        let next = run.holder_attempt(index + 1).filter(|next| next.id == client)?;
+        let free = Interval { from: run.tenures[index].span.to, to: next.acquired_at? };
+        let last = run.trace.causes.activities_in(client, free).rev().find_map(|own| own.fault)?;
+        let ObservedFault { fault, span, .. } = run.trace.causes[last];
+        let is_own = matches!(fault.kind, FaultKind::Pause | FaultKind::Partition)
+            && fault.target.server().is_none()
+            && span.to <= free.to
+            && next.restarted_at < Some(span.to)
+            && span.to.since(free.from) >= MIN_REPORTED_DELAY
+            && run.has_several_faults()
+            && self.confirms(last, FaultRole::DelaysHandover, index);
+        is_own.then_some(fault.kind)
+    }
+}
 
 impl EpisodeFaults<'_> {
     /// Adds the faults on which a step relies that is about another client than the holder of `tenure`.

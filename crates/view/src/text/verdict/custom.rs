@@ -21,6 +21,8 @@ pub(super) enum CustomPart<'a> {
     Rest(&'a [ObservedFault]),
     /// Why a fault is harmless.
     Reason(&'a ObservedFault, HarmlessReason),
+    /// The clauses about several harmless faults that share a reason.
+    Together(&'a [String]),
     /// What a harmless fault still changes.
     Shift(Shift),
 }
@@ -32,6 +34,7 @@ pub(super) fn word(writer: &VerdictWriter, part: CustomPart) -> String {
         CustomPart::Restart(client, process) => writer.restart(client, process),
         CustomPart::Rest(faults) => writer.remaining_faults(faults),
         CustomPart::Reason(fault, reason) => writer.custom_reason(fault, reason),
+        CustomPart::Together(clauses) => join_faults(clauses),
         CustomPart::Shift(Shift::Outcome) => {
             ". It still affects the outcome, because it changes what the clients are doing when the other faults hit".into()
         }
@@ -270,4 +273,23 @@ impl VerdictWriter<'_> {
 fn other_fault(observed: &ObservedFault, kind: FaultKind) -> String {
     let other = if kind == observed.fault.kind { "other " } else { "" };
     format!("the {other}{}", event_noun(kind))
+}
+
+/// Joins clauses about faults. One that differs from the last only in its amount is shortened, as in
+/// "A pauses for 2 s and then for 3 s".
+fn join_faults(clauses: &[String]) -> String {
+    let stem = |clause: &str| clause.rfind(" for ").max(clause.rfind(" by "));
+    let same_stem = |one: &String, other: &String| {
+        one != other
+            && stem(one)
+                .is_some_and(|end| other.get(..=end) == one.get(..=end) && stem(other) == Some(end))
+    };
+    let merged = clauses.chunk_by(same_stem).map(|group| {
+        let amounts = group[1..].iter().map(|later| &later[stem(later).unwrap_or(0)..]);
+        amounts.fold(group[0].clone(), |text, amount| text + " and then" + amount)
+    });
+    match merged.collect::<Vec<String>>().as_slice() {
+        pair @ [first, _] if first.contains(" and ") => pair.join(", and "),
+        clauses => join_clauses(clauses),
+    }
 }

@@ -8,7 +8,7 @@ use super::custom::CustomPart;
 use super::{VerdictWriter, sentence};
 use crate::text::faults::{event_noun, route_name};
 use crate::text::names::format_instant;
-use crate::text::phrases::{join_clauses, spell_number};
+use crate::text::phrases::spell_number;
 
 impl VerdictWriter<'_> {
     /// Says that a further fault occurs, and what it does to its episode.
@@ -65,8 +65,12 @@ impl VerdictWriter<'_> {
             }
         }
         for (subjects, reason) in groups {
+            let subject = match subjects.as_slice() {
+                [only] => only.clone(),
+                several => self.custom(CustomPart::Together(several)),
+            };
             text += " ";
-            text += &sentence(&(join_faults(&subjects) + &reason));
+            text += &sentence(&(subject + &reason));
         }
         text
     }
@@ -126,24 +130,5 @@ impl VerdictWriter<'_> {
             HarmlessReason::NotHolder(client) => format!("{client} does not hold the lock then"),
             _ => self.custom(CustomPart::Reason(observed, reason)),
         }
-    }
-}
-
-/// Joins clauses about faults. One that differs from the last only in its amount is shortened, as in
-/// "A pauses for 2 s and then for 3 s".
-fn join_faults(clauses: &[String]) -> String {
-    let stem = |clause: &str| clause.rfind(" for ").max(clause.rfind(" by "));
-    let same_stem = |one: &String, other: &String| {
-        one != other
-            && stem(one)
-                .is_some_and(|end| other.get(..=end) == one.get(..=end) && stem(other) == Some(end))
-    };
-    let merged = clauses.chunk_by(same_stem).map(|group| {
-        let amounts = group[1..].iter().map(|later| &later[stem(later).unwrap_or(0)..]);
-        amounts.fold(group[0].clone(), |text, amount| text + " and then" + amount)
-    });
-    match merged.collect::<Vec<String>>().as_slice() {
-        pair @ [first, _] if first.contains(" and ") => pair.join(", and "),
-        clauses => join_clauses(clauses),
     }
 }

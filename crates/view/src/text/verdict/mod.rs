@@ -24,6 +24,7 @@ use super::services::{ServiceText, service_text};
 
 /// A short explanation of the outcome of a run.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
 pub struct Verdict {
     /// The outcome, as a headline.
     pub title: String,
@@ -41,6 +42,7 @@ pub struct Verdict {
 
 /// One step of the explanation of a run.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
 pub struct VerdictStep {
     /// A few sentences.
     pub text: String,
