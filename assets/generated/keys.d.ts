@@ -74,7 +74,7 @@ export interface Keys {
   "max-session"?: string | number;
   /** How long a lock stays unavailable after its holder fails, in seconds. `auto` is 0 for Chubby and 15 for Consul. Consul’s Go client does not send a 0, so that is 15 too, and the shortest is 0.001. */
   "lock-delay"?: string | number;
-  /** How long a Consul holder retries its watch after an error, before it reports the lock as lost, in seconds. That is `MonitorRetries` times `MonitorRetryTime` in Go, and 3 for `consul lock`. A holder also gives up when its renewals have failed for a whole TTL, and one that does not renew retries nothing. */
+  /** How long a Consul holder retries its watch after an error, before it reports the lock as lost, in seconds. That is `MonitorRetries` times `MonitorRetryTime` in Go, and 3 for `consul lock`. A holder also gives up at an error once no renewal has succeeded for a whole TTL, and one that does not renew retries nothing. */
   "watch-retry"?: string | number;
   /** Whether a Consul session depends on the `serfHealth` check of its node, and so ends about 5 s after its host is partitioned or pauses. */
   "node-check"?: boolean | "on" | "off";
