@@ -143,14 +143,18 @@ fn assert_steps_agree_with_clients(trace: &SimulatedRun) {
         .notes
         .iter()
         .filter(|note| note.contains("retr") || note.contains("fails to write"));
-    let sentences: Vec<&String> =
-        verdict.steps.iter().map(|step| &step.text).chain(retries).collect();
+    // A step can have several subjects.
+    let texts = verdict.steps.iter().map(|step| &step.text).chain(retries);
+    let texts: Vec<String> = texts.map(|text| text.replace(". It ", ", and it ")).collect();
+    let sentences: Vec<&str> = texts.iter().flat_map(|text| text.split(". ")).collect();
     for client in trace.setup.client_ids() {
         let subjects =
             [format!("Client {client} "), format!("Leader {client} "), format!("{client}’s work ")];
         let claim = |phrase: &str, is_true: bool| {
-            let says = |text: &&&String| {
-                text.contains(phrase) && subjects.iter().any(|subject| text.starts_with(subject))
+            let says = |text: &&&str| {
+                let is_stated =
+                    text.matches(phrase).count() > text.matches(&format!("never {phrase}")).count();
+                is_stated && subjects.iter().any(|subject| text.starts_with(subject))
             };
             let sentence = sentences.iter().find(says);
             assert!(
@@ -164,6 +168,7 @@ fn assert_steps_agree_with_clients(trace: &SimulatedRun) {
         let wrote = did(|kind| kind == EventKind::WriteReplyReceived { accepted: true });
         claim("pauses", did(|kind| matches!(kind, EventKind::Paused { .. })));
         claim("resumes", did(|kind| kind == EventKind::Resumed));
+        claim("never resumes", did(|kind| kind == EventKind::Crashed));
         claim("hangs", did(|kind| kind == EventKind::Hung));
         claim("shut down", did(|kind| matches!(kind, EventKind::ShutDown { .. })));
         claim("crashes", did(|kind| kind == EventKind::Crashed));
