@@ -32,7 +32,7 @@ impl Resolved {
         let mut candidates = ClientABehavior::ALL
             .iter()
             .map(|&client_a| Params { client_a, renew: renewal, ..base }.resolve());
-        candidates.find(|candidate| candidate.setup() == witness).map(minimized)
+        candidates.find(|candidate| candidate.has_setup(witness)).map(minimized)
     }
 
     /// Returns this run with `fault` as its only fault, and everything else in its setup unchanged.
@@ -56,7 +56,7 @@ impl Resolved {
             Params { renew: RenewalChoice::On, ..delay },
         ];
         let mut runs = candidates.iter().map(Params::resolve);
-        runs.find(|run| *run.setup() == wanted).unwrap_or_else(|| custom.resolve())
+        runs.find(|run| run.has_setup(&wanted)).unwrap_or_else(|| custom.resolve())
     }
 
     /// Returns the query string that [reproduces](Self::reproduce) `witness`, if there is one.
@@ -133,7 +133,7 @@ fn minimized(mut run: Resolved) -> Resolved {
         let keys = KEYS.iter().filter(|key| key.affects_run() && !kept.contains(key));
         let changed = keys.filter(|key| run.params().get(key) != defaults.get(key));
         let mut shorter = changed.map(|key| run.edit(|params| params.set(key, defaults.get(key))));
-        match shorter.find(|candidate| *candidate != run && candidate.setup() == run.setup()) {
+        match shorter.find(|candidate| *candidate != run && candidate.has_setup(run.setup())) {
             Some(next) => run = next,
             None => return run,
         }

@@ -331,8 +331,7 @@ fn stop(run: &Run, attempt: &ClientAttempt) -> Option<(usize, WorkStopReason)> {
         AbandonReason::Expiry => WorkStopReason::ExpiryAtRenewal,
     });
     let is_dropped = |streak: &FailedMessages| {
-        streak.fate != MessageFate::Delayed
-            && run.chosen_faults().any(|fault| fault.id == streak.fault)
+        streak.fate != MessageFate::Delayed && run.chosen_fault(streak.fault).is_some()
     };
     let is_notified = setup.profile().notifies_holder()
         && !run.failed_messages(attempt, MessageTopic::Notification).any(is_dropped);

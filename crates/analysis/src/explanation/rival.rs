@@ -217,7 +217,7 @@ impl Succession<'_> {
         let is_released = holder.tenure.end_reason == Some(LockEndReason::Released);
         let release = holder.obstacle(MessageTopic::Release, holder.tenure.span.from);
 
-        // A lease that the waiters time does not even begin to run out without a candidate.
+        // A lease that the waiters time cannot expire while there is no candidate.
         let from = if run.setup().profile().is_timed_by_waiters() && run.has_several_faults() {
             holder.attempt.hold_ended_at.min(holder.tenure.span.to)
         } else {

@@ -26,6 +26,11 @@ impl Run {
         effects.into_iter().flatten()
     }
 
+    /// Returns the [chosen fault](Self::chosen_faults) whose effect is `id`, if there is one.
+    pub(crate) fn chosen_fault(&self, id: FaultId) -> Option<&ObservedFault> {
+        self.chosen_faults().find(|fault| fault.id == id)
+    }
+
     /// Returns whether a [chosen fault](Self::chosen_faults) has ended the process of `holder` by the time
     /// that `client` asks for the lock in vain for the job of `period`.
     pub fn is_lock_left_behind(&self, holder: ClientId, client: ClientId, period: Period) -> bool {

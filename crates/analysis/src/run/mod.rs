@@ -175,7 +175,7 @@ impl Run {
         // run past `until`. Only one that has passed is known to repeat another.
         let current = self.jobs.partition_point(|job| job.due <= now).saturating_sub(1);
         for (index, job) in self.jobs.iter_mut().enumerate() {
-            job.is_featured = index < 2 || current <= index || !job.is_repeat;
+            job.is_featured = current <= index || progress::is_notable(index, job.is_repeat);
             if current <= index && job.due < until {
                 job.is_repeat = false;
             }

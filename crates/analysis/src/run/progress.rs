@@ -44,7 +44,7 @@ pub fn scheduled_jobs(
     for (index, event) in trace.events.iter().enumerate() {
         if let EventKind::PeriodBegan { period } = event.kind {
             let is_repeat = repetitions.is_repeat(index);
-            let is_featured = jobs.len() < 2 || !is_repeat;
+            let is_featured = is_notable(jobs.len(), is_repeat);
             jobs.push(ScheduledJob {
                 period,
                 due: event.at,
@@ -86,6 +86,11 @@ fn mark_missed_jobs(jobs: &mut [ScheduledJob], trace: &Trace) {
     for job in undelivered.take(trace.outcome.missed as usize) {
         job.is_missed = true;
     }
+}
+
+/// Returns whether the job at `index` is one of the first two, or differs from the earlier ones.
+pub(super) fn is_notable(index: usize, is_repeat: bool) -> bool {
+    index < 2 || !is_repeat
 }
 
 /// Limits the featured jobs to the first [`FEATURED_INITIAL_PERIODS`] and the last two.

@@ -6,7 +6,7 @@ use locksim_model::event::{
 };
 use locksim_model::fault::{ClockDirection, Ppm};
 use locksim_model::{
-    ClientId, Duration, Event, Generation, Interval, ProcessId, Route, ServerId, Setup, Time,
+    ClientId, Duration, Event, Generation, Interval, ProcessId, Route, ServerId, Time,
 };
 
 use super::NEVER;
@@ -285,13 +285,6 @@ pub struct Overlap {
     pub clients: Vec<ClientId>,
     /// Those of them with which the overlap begins.
     pub first_clients: Vec<ClientId>,
-}
-
-impl Overlap {
-    /// Returns whether the overlap ends only because the simulation of `setup` stops at `end`.
-    pub fn is_endless(&self, setup: &Setup, end: Time) -> bool {
-        setup.has_unaware_leaders() && end <= self.span.to
-    }
 }
 
 impl ClientAttempt {

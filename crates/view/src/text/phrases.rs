@@ -1,8 +1,9 @@
 //! Formatting helpers and phrases that diagram labels, captions and verdicts share.
 
 use locksim_analysis::Run;
+use locksim_analysis::run::Overlap;
 use locksim_model::event::{RejectReason, Token, Write};
-use locksim_model::{ClientId, Duration, Setup, StorageCheckKind};
+use locksim_model::{ClientId, Duration, Setup, StorageCheckKind, Time};
 use locksim_params::MINUTES_THRESHOLD;
 
 use super::names::{format_thousands, join_clients, join_with_and, nowrap_duration, service_name};
@@ -185,6 +186,11 @@ pub(crate) fn join_clauses(clauses: &[String]) -> String {
         count => format!("{} {}", group[0], format_times(count)),
     };
     join_with_and(&clauses.chunk_by(String::eq).map(merge).collect::<Vec<String>>())
+}
+
+/// Returns the words before the duration of an overlap that ends only because the simulation stops at `end`.
+pub(super) fn overlap_bound(overlap: &Overlap, setup: &Setup, end: Time) -> &'static str {
+    if setup.has_unaware_leaders() && end <= overlap.span.to { "at least " } else { "" }
 }
 
 #[cfg(test)]

@@ -4,7 +4,7 @@
 use locksim_model::activity::Activity;
 use locksim_model::causes::{FaultId, LeasePeriod, ObservedFault};
 use locksim_model::event::{LockEndReason, MessageTopic};
-use locksim_model::{EventKind, FaultKind, RenewalPolicy, Time};
+use locksim_model::{EventKind, FaultKind, Time};
 
 use super::restart;
 use crate::assumption::hides_server;
@@ -59,7 +59,7 @@ impl ChainBuilder<'_> {
         }
 
         for (id, role) in faults.list {
-            let Some(fault) = self.run.chosen_faults().find(|fault| fault.id == id) else {
+            let Some(fault) = run.chosen_fault(id) else {
                 continue;
             };
             if role.zip(chain.tenure).is_some_and(|(role, index)| !self.confirms(id, role, index)) {
@@ -106,10 +106,11 @@ impl ChainBuilder<'_> {
         let run = self.run;
         let tenure = &run.tenures[index];
         for activity in run.trace.causes.activities_in(tenure.client, tenure.span) {
-            let is_stall =
-                matches!(activity.activity, Activity::Paused | Activity::Hung | Activity::Writing);
-            let stall = run.chosen_faults().find(|fault| Some(fault.id) == activity.fault);
-            let Some(stall) = stall.filter(|_| is_stall) else { continue };
+            if !matches!(activity.activity, Activity::Paused | Activity::Hung | Activity::Writing) {
+                continue;
+            }
+            let Some(stall) = activity.fault.and_then(|id| run.chosen_fault(id)) else { continue };
+
             // That the work is held up matters more than a renewal, if the holder then exits anyway.
             let is_minor = |step: &Step| {
                 matches!(step.kind, StepKind::Complication(fault, role) if fault.id == stall.id
@@ -327,7 +328,7 @@ impl EpisodeFaults<'_> {
         }
 
         let lost_at = attempt.lease_expired_at.unwrap_or(NEVER).min(tenure.span.to);
-        let is_overrun = run.setup().clients[client].renewal == RenewalPolicy::Never
+        let is_overrun = !holder.renews()
             && run.setup().profile().expires()
             && (attempt.lease_expired_at).is_some_and(|at| at <= attempt.hold_ended_at);
         let stopped_at = lost_at.min(attempt.exited_at().unwrap_or(NEVER));

@@ -3,7 +3,7 @@
 use locksim_model::activity::Activity;
 use locksim_model::causes::ObservedFault;
 use locksim_model::event::{LockEndReason, MessageTopic};
-use locksim_model::{ClientId, EventKind, Fault, FaultKind, RenewalPolicy, Target};
+use locksim_model::{ClientId, EventKind, Fault, FaultKind, Target};
 
 use crate::explanation::chain::ChainBuilder;
 use crate::explanation::holder::{Holder, affects};
@@ -114,7 +114,10 @@ impl ChainBuilder<'_> {
             let rival = rival_obstacle(run, observed);
             return rival.map_or(HarmlessReason::NoTraffic, HarmlessReason::SameTraffic);
         }
+        let is_single_server =
+            run.setup().profile().servers > 1 && observed.fault.target.server().is_some();
         match holder {
+            Some(_) if is_single_server => HarmlessReason::SingleServer,
             Some(holder) => reason_from_write(&holder, observed)
                 .unwrap_or_else(|| reason_from_lock(&holder, observed)),
             None => match held_up_release(run, observed) {
@@ -174,10 +177,6 @@ fn rival_obstacle(run: &Run, observed: &ObservedFault) -> Option<FaultKind> {
     Some(causes[streak.fault].fault.kind)
 }
 
-fn renews(holder: &Holder) -> bool {
-    holder.run.setup().clients[holder.client].renewal != RenewalPolicy::Never
-}
-
 /// Returns the kind of the other fault that silences `holder` until its lease expires, while `observed`
 /// would have blocked its renewals.
 fn masking_fault(holder: &Holder, observed: &ObservedFault) -> Option<FaultKind> {
@@ -186,7 +185,7 @@ fn masking_fault(holder: &Holder, observed: &ObservedFault) -> Option<FaultKind>
     let has_lapsed = attempt.lease_expired_at.is_some() || attempt.aborted.is_some();
     if !(observed.blocks_messages()
         && has_lapsed
-        && renews(holder)
+        && holder.renews()
         && run.setup().profile().has_lease())
     {
         return None;
@@ -222,9 +221,6 @@ fn reason_from_write(holder: &Holder, observed: &ObservedFault) -> Option<Harmle
     let Holder { run, client, attempt, .. } = *holder;
     let Fault { kind, target, .. } = observed.fault;
     let span = observed.span;
-    if run.setup().profile().servers > 1 && target.server().is_some() {
-        return None;
-    }
     // A delay waits for the next write, which a later job can send under the same lock.
     let write = match target.writer() {
         Some(_) => {
@@ -256,18 +252,15 @@ fn reason_from_write(holder: &Holder, observed: &ObservedFault) -> Option<Harmle
 /// counts, because a later one can end the same tenure.
 fn reason_from_lock(holder: &Holder, observed: &ObservedFault) -> HarmlessReason {
     let Holder { run, client, attempt, .. } = *holder;
-    let Fault { kind, target, .. } = observed.fault;
+    let kind = observed.fault.kind;
     let span = observed.span;
     let profile = run.setup().profile();
     let silences = observed.blocks_messages() || kind == FaultKind::Pause;
-    if profile.servers > 1 && target.server().is_some() {
-        return HarmlessReason::SingleServer;
-    }
     if is_lost(holder, observed) {
         let has_sent = attempt.write_sent_at.is_some_and(|at| at <= span.from);
         return if kind == FaultKind::Pause && has_sent && !run.workload().is_leader() {
             HarmlessReason::AlreadySent(client)
-        } else if observed.blocks_messages() && profile.expires() && !renews(holder) {
+        } else if observed.blocks_messages() && profile.expires() && !holder.renews() {
             HarmlessReason::NeverRenews(client)
         } else {
             HarmlessReason::NoBlockedRenewal(client)

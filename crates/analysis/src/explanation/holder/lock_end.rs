@@ -146,7 +146,7 @@ impl Holder<'_> {
     /// Explains an expiry by what became of the renewals since `period` began.
     fn expiry(&self, end: LockEndCause, period: LeasePeriod) -> Fate {
         let run = self.run;
-        // A renewal that fails when the lease has already run out does not let it run out.
+        // A renewal that fails after the lease has expired is not why it expires.
         let failure =
             (self.obstacle_before(MessageTopic::Renewal, period.lease.from, period.until))
                 .or_else(|| self.obstacle(MessageTopic::Renewal, period.lease.from));

@@ -115,6 +115,11 @@ impl<'a> Holder<'a> {
         self.faults.iter().find(|fault| fault.id == id).unwrap_or(&self.run.trace.causes[id])
     }
 
+    /// Returns whether the holder is set up to renew its lease.
+    pub fn renews(&self) -> bool {
+        self.run.setup().clients[self.client].renewal != RenewalPolicy::Never
+    }
+
     /// Returns when the last renewal was confirmed, or else when the tenure began.
     pub fn confirmed_at(&self) -> Time {
         self.attempt.renewals.last().copied().unwrap_or(self.tenure.span.from)

@@ -23,7 +23,7 @@ use locksim_params::Params;
 
 pub(super) use self::omission::describe_omission;
 use super::names::join_clients;
-use super::phrases::format_approx;
+use super::phrases::{format_approx, overlap_bound};
 use super::precision::format_exact;
 use super::services::{ServiceText, service_text};
 
@@ -123,7 +123,7 @@ impl Narrator<'_> {
         let activity =
             if self.setup.workload.kind().is_scheduled() { "run the job" } else { "act as leader" };
         let later = if *first == overlap.clients { "" } else { ". At least two clients do so" };
-        let bound = if overlap.is_endless(self.setup, self.end) { "at least " } else { "" };
+        let bound = overlap_bound(overlap, self.setup, self.end);
         format!(
             "Clients {} now {all} {activity}{later} for {bound}{}.",
             join_clients(first),

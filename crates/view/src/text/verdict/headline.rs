@@ -14,7 +14,8 @@ use super::VerdictWriter;
 use crate::text::capitalize;
 use crate::text::names::join_clients;
 use crate::text::phrases::{
-    format_approx, format_times, join_possessives, never_acquires_clause, spell_count, spell_number,
+    format_approx, format_times, join_possessives, never_acquires_clause, overlap_bound,
+    spell_count, spell_number,
 };
 
 impl VerdictWriter<'_> {
@@ -106,11 +107,6 @@ impl VerdictWriter<'_> {
         }
     }
 
-    /// Returns the words that mark a duration as cut off by the end of the simulation, if it is.
-    fn overlap_bound(&self, overlap: &Overlap) -> &'static str {
-        if overlap.is_endless(self.setup, self.run.trace.end) { "at least " } else { "" }
-    }
-
     fn single_overlap(&self, overlap: &Overlap) -> String {
         let has_same_clients = overlap.first_clients == overlap.clients;
         let subject = match (self.run.workload().is_scheduled(), has_same_clients) {
@@ -119,7 +115,7 @@ impl VerdictWriter<'_> {
             (true, false) => "Two or more jobs".into(),
             (false, false) => "Two or more leaders".into(),
         };
-        let bound = self.overlap_bound(overlap);
+        let bound = overlap_bound(overlap, self.setup, self.run.trace.end);
         format!("{subject} overlap for {bound}{}", format_approx(overlap.span.duration()))
     }
 
@@ -143,8 +139,11 @@ impl VerdictWriter<'_> {
             }
             Headline::WorkOverlaps(overlaps) => {
                 let subject = if workload.is_scheduled() { "Jobs" } else { "Leaders" };
-                let bound =
-                    self.run.work_overlaps.last().map_or("", |last| self.overlap_bound(last));
+                let bound = self
+                    .run
+                    .work_overlaps
+                    .last()
+                    .map_or("", |last| overlap_bound(last, self.setup, self.run.trace.end));
                 format!("{subject} overlap {}", describe_intervals(*overlaps, bound))
             }
             Headline::WorkOverlap(overlap) => self.single_overlap(overlap),

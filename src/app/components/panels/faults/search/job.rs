@@ -175,7 +175,7 @@ impl SearchJob {
     /// Shows the counterexample in the timeline, if there is one, and scrolls the result into view.
     fn present(self, report: &SearchReport) {
         if let Some(found) = report.other_run()
-            && found.setup() != report.searched.setup()
+            && !found.has_setup(report.searched.setup())
         {
             self.navigator.edit(Change::Step, |params| *params = *found.params());
         }
