@@ -55,10 +55,10 @@ pub(super) fn ends_with_election(run: &Run, idle: Interval) -> bool {
         .any(|at| idle.from < at && at <= idle.to)
 }
 
-/// Returns the intervals that count as downtime. With several faults, those of a leader are the gaps that
-/// the headline adds up.
+/// Returns the intervals that count as downtime. With the user's own faults, those of a leader are the gaps
+/// that the headline adds up.
 pub(super) fn intervals(run: &Run) -> Vec<Interval> {
-    if run.workload().is_leader() && run.has_several_faults() {
+    if run.workload().is_leader() && run.chosen_faults().next().is_some() {
         run.gaps_in_work()
     } else {
         run.idle_intervals.clone()

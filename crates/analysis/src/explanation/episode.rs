@@ -166,8 +166,16 @@ impl Episodes {
             claimed.or_else(|| self.unexplained_faults(run).find(|fault| chain.names(fault)));
         let Some(start) = first.map(|fault| fault.event) else { return };
 
-        let is_told =
-            |step: &Step| self.iter().flat_map(Chain::parts).any(|other| other.is_about_same(step));
+        // A step that only introduces a fault does not help an episode that begins before it.
+        let begins = chain.first_event();
+        let is_in_time =
+            |other: &&Step| other.event <= begins || !matches!(other.kind, StepKind::Fault(_));
+        let is_told = |step: &Step| {
+            self.iter()
+                .flat_map(Chain::parts)
+                .filter(is_in_time)
+                .any(|other| other.is_about_same(step))
+        };
         chain.steps.retain(|step| match step.kind {
             StepKind::Complication(fault, _) => start <= fault.event || !self.names(&fault),
             _ => !is_told(step),
@@ -196,15 +204,23 @@ impl Episodes {
         self.others.push(chain);
     }
 
-    /// Removes each fault from the episodes that it only delays, if another episode claims it.
+    /// Removes each fault from the episodes that it only delays, if another episode claims it. So it does
+    /// from those that say nothing about it, if it is what another one is about.
     fn return_borrowed_faults(&mut self) {
         let claimed: Vec<FaultId> = (self.iter())
             .flat_map(|chain| chain.faults().filter(|fault| chain.claims(fault)))
             .map(|fault| fault.id)
             .collect();
+        let steps = self.iter().flat_map(|chain| &chain.steps);
+        let hazards = steps.filter(|step| matches!(step.kind, StepKind::Disruption(..)));
+        let main = Vec::from_iter(hazards.map(|step| step.event));
         for chain in std::iter::once(&mut self.worst).chain(&mut self.others) {
-            chain.complications.retain(|step| {
-                !step.is_borrowed() || step.fault().is_none_or(|fault| !claimed.contains(&fault.id))
+            chain.complications.retain(|step| match step.kind {
+                StepKind::Complication(fault, _) if step.is_borrowed() => {
+                    !claimed.contains(&fault.id)
+                }
+                StepKind::Complication(_, None) => !main.contains(&step.event),
+                _ => true,
             });
         }
     }
@@ -227,7 +243,7 @@ impl Episodes {
     }
 
     /// Keeps an episode within the worst one from running ahead to a handover. That is one which follows
-    /// the lost write or the end of the new holder's earlier attempt, or which the worst episode tells too.
+    /// the decisive write or the end of the new holder's earlier attempt, or which the worst episode tells too.
     /// Nor may an episode pass over the tenure of a later one.
     fn drop_late_handovers(&mut self, run: &Run) {
         let events = &run.trace.events;
@@ -243,7 +259,10 @@ impl Episodes {
                 _ => None,
             };
             let rules_out = |worst: &Step, handover: &Step| match worst.kind {
-                StepKind::Ending(_, Ending::Overwrite { .. }) => worst.event <= handover.event,
+                StepKind::Ending(
+                    _,
+                    Ending::Overwrite { .. } | Ending::HarmlessWrite(..) | Ending::Rejection(..),
+                ) => worst.event <= handover.event,
                 StepKind::Ending(client, _) => {
                     worst.event < handover.event && events[handover.event].client() == Some(client)
                 }
@@ -379,8 +398,10 @@ impl ChainBuilder<'_> {
         let holder = self.holder(index);
         let mut chain = self.follow_to_end(index);
         let missed = holder.attempt.period.filter(|period| {
-            let is_own = holder.attempt.tenure == Some(index);
-            is_own && self.run.jobs.iter().any(|job| job.period == *period && job.is_missed)
+            let mut runners = self.run.attempts().filter(|other| other.period == Some(*period));
+            let is_last = holder.attempt.tenure == Some(index)
+                && runners.all(|other| other.tenure <= Some(index));
+            is_last && self.run.jobs.iter().any(|job| job.period == *period && job.is_missed)
         });
         let has_ending = chain.has(|kind| matches!(kind, StepKind::Ending(..)));
         let stops_renewals = chain.has(|kind| {

@@ -406,6 +406,7 @@ pub(super) fn gives_up(run: &Run, attempt: &ClientAttempt) -> Option<Step> {
 
     let was_removed = run.trace.events[..event].iter().any(|earlier| {
         earlier.at >= attempt.started_at
+            && earlier.process_of(client) == attempt.process()
             && matches!(earlier.kind,
                 EventKind::WaiterRemoved { client: id, .. } | EventKind::LockEnded { client: id, .. }
                 if id == client)

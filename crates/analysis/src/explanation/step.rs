@@ -92,6 +92,10 @@ pub enum FaultRole {
     BlocksRelease(ClientId),
     /// It keeps the service from noticing that the connection of this holder closes.
     HidesCrash(ClientId),
+    /// It would hold up messages of the holder, if an earlier fault of this kind did not.
+    Overlaps(FaultKind),
+    /// It pauses a holder whose shutdown then has to wait.
+    DefersShutdown,
     /// It ends a process that is still trying to release its lock.
     EndsRelease,
     /// It ends a process for good that was shutting down in order to restart.
@@ -418,6 +422,8 @@ pub enum Leeway {
     LateCheck,
     /// The service began to time the lease later than the holder did.
     LaterStart,
+    /// The service times the lease anew after a fault of this kind.
+    Restart(FaultKind),
 }
 
 /// What a client that competes for the lock does.
@@ -622,6 +628,8 @@ pub enum Ending {
     HarmlessWrite(WriterState, NearMissReason),
     /// It writes under a valid lock, even if a fault of this kind then keeps it from releasing.
     Completes(Option<FaultKind>),
+    /// Its only write arrives before its lock ends, whatever else goes wrong.
+    ArrivesInTime,
     /// A retry of its failed renewal succeeds before it would have stopped.
     Recovers,
     /// Its library acquires the lost lock again at this time, before any other client has.

@@ -379,6 +379,7 @@ impl Ending {
             Ending::Abort { .. }
             | Ending::Duplicate(_)
             | Ending::Completes(_)
+            | Ending::ArrivesInTime
             | Ending::Recovers
             | Ending::KeepsWorking { .. } => (None, None),
         };

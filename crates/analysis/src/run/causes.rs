@@ -6,7 +6,9 @@ use locksim_model::causes::{
 };
 use locksim_model::event::{DisconnectionCause, LockEndReason, MessageTopic, Period};
 use locksim_model::fact::{AbandonReason, LeaseOrigin, MessageFate};
-use locksim_model::{ClientId, Duration, EventKind, Fault, FaultKind, Interval, Route, Time};
+use locksim_model::{
+    ClientId, Duration, EventKind, Fault, FaultKind, Interval, Route, Start, Time,
+};
 use locksim_params::Scenario;
 
 use super::types::{
@@ -45,6 +47,12 @@ impl Run {
     /// Returns whether more than one of the [chosen faults](Self::chosen_faults) takes effect.
     pub fn has_several_faults(&self) -> bool {
         self.chosen_faults().count() > 1
+    }
+
+    /// Returns whether `fault` is a shutdown that has to wait until its process resumes.
+    pub fn is_deferred(&self, fault: &ObservedFault) -> bool {
+        fault.fault.kind == FaultKind::Shutdown
+            && matches!(fault.fault.start, Start::At(at) if at < fault.span.from)
     }
 
     /// Returns whether `fault` is a pause during which its process crashes.

@@ -94,7 +94,10 @@ fn describes(run: &Run, step: &Step) -> bool {
                 write.client == client && write.base_version.next() < version
             }
             (
-                Ending::Duplicate(_) | Ending::Completes(_) | Ending::HarmlessWrite(..),
+                Ending::Duplicate(_)
+                | Ending::Completes(_)
+                | Ending::ArrivesInTime
+                | Ending::HarmlessWrite(..),
                 E::WriteAccepted { write, .. },
             )
             | (Ending::Rejection(..), E::WriteRejected { write, .. }) => write.client == client,

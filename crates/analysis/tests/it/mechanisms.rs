@@ -445,6 +445,9 @@ claims! {
     kept!(P::NotRevoked { reason: Leeway::LaterStart, .. }) => [
         inherent("a request always takes time to arrive"),
     ],
+    kept!(P::NotRevoked { reason: Leeway::Restart(_), .. }) => [
+        inherent("the trace records which fault has restarted the lease"),
+    ],
     kept!(P::NoExpiryWithoutLeader) => [with(on_redis, is_lost)],
     kept!(P::OtherClock) => [
         with(on_redis, is_lost)
@@ -606,7 +609,7 @@ claims! {
             |trial| trial.changed.first_attempt(A).hold_ended_at > trial.at,
         ),
     ],
-    S::Ending(_, Ending::Abort { .. } | Ending::KeepsWorking { .. } | Ending::Completes(_)) => [
+    S::Ending(_, Ending::Abort { .. } | Ending::KeepsWorking { .. } | Ending::Completes(_) | Ending::ArrivesInTime) => [
         inherent("it says how the work ends"),
     ],
 }

@@ -257,11 +257,14 @@ fn nothing_on_the_screen_tells_how_long_a_fault_lasts() {
                 ..DrawOptions::new(900.0, Layout::Wide)
             };
             let [shown, other] = [run, &longer].map(|run| labels(draw(run, &options).shapes));
-            // A label has a shorter form for when it has less room.
+            // A label has a shorter form for when it has less room, without its end or its client.
             for (labels, others) in [(&shown, &other), (&other, &shown)] {
                 for label in labels {
                     let is_form = |it: &String| {
-                        it.starts_with(label) || (it.len() > 1 && label.starts_with(it))
+                        let shortens = |long: &str, short: &str| {
+                            long.starts_with(short) || long.get(2..) == Some(short)
+                        };
+                        shortens(it, label) || (it.len() > 1 && shortens(label, it))
                     };
                     assert!(
                         others.iter().any(is_form),

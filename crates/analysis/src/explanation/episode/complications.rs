@@ -12,7 +12,9 @@ use crate::explanation::chain::{Chain, ChainBuilder};
 use crate::explanation::downtime::MIN_REPORTED_DELAY;
 use crate::explanation::ending;
 use crate::explanation::holder::Holder;
-use crate::explanation::step::{Ending, FaultRole, ReleaseRetries, Step, StepKind};
+use crate::explanation::step::{
+    Ending, FaultRole, LockEnd, Protection, ReleaseRetries, Step, StepKind,
+};
 use crate::run::{AcceptedWrite, NEVER, Run};
 
 /// The faults of an episode, each with its role unless that is obvious.
@@ -78,6 +80,16 @@ impl ChainBuilder<'_> {
                 {
                     Some(FaultRole::AlsoExpiresLease(run.tenures[index].client))
                 }
+                (
+                    Some(
+                        FaultRole::BlocksRenewal(_)
+                        | FaultRole::BlocksRelease(_)
+                        | FaultRole::HidesCrash(_),
+                    ),
+                    Some(index),
+                ) if let Some(kind) = covering_fault(run, fault, index) => {
+                    Some(FaultRole::Overlaps(kind))
+                }
                 _ => role,
             };
             chain.add_complication(fault, role);
@@ -96,7 +108,9 @@ impl ChainBuilder<'_> {
         }
         chain.introduce_holder_once();
         if let Some(index) = chain.tenure {
-            chain.complications.extend(restart::new_process(&self.holder(index), chain));
+            let holder = self.holder(index);
+            chain.complications.extend(restart::new_process(&holder, chain));
+            chain.complications.extend(untold_write(&holder, chain));
         }
     }
 
@@ -114,24 +128,66 @@ impl ChainBuilder<'_> {
             // That the work is held up matters more than a renewal, if the holder then exits anyway.
             let is_minor = |step: &Step| {
                 matches!(step.kind, StepKind::Complication(fault, role) if fault.id == stall.id
-                    && matches!(role, None | Some(FaultRole::BlocksRenewal(_) | FaultRole::StallsHolder)))
+                    && matches!(role, None | Some(FaultRole::BlocksRenewal(_) | FaultRole::Overlaps(_) | FaultRole::StallsHolder)))
             };
             let has_minor_role = chain.complications.iter().any(is_minor);
             if !has_minor_role && chain.names(stall) {
                 continue;
             }
 
-            let next = chain.faults().find(|next| stall.event < next.event).filter(|next| {
+            let next = chain.faults().find(|next| stall.event < next.event);
+            let exposure = next.filter(|next| {
                 (next.fault.kind.ends_process() || !has_minor_role && run.has_gone_wrong(index))
                     && self.releases_without(stall.id, index, next.span.from)
             });
-            if next.is_some() || !has_minor_role && self.makes_write_late(stall.id, index) {
-                chain.complications.retain(|step| !is_minor(step));
-                let role = FaultRole::DelaysWork(tenure.client, next.map(|next| next.fault.kind));
-                chain.add_complication(stall, Some(role));
-            }
+            let role = if exposure.is_some()
+                || !has_minor_role && self.makes_write_late(stall.id, index)
+            {
+                FaultRole::DelaysWork(tenure.client, exposure.map(|next| next.fault.kind))
+            } else if next
+                .is_some_and(|next| run.is_deferred(&next) && next.span.from == stall.span.to)
+            {
+                FaultRole::DefersShutdown
+            } else {
+                continue;
+            };
+            chain.complications.retain(|step| !is_minor(step));
+            chain.add_complication(stall, Some(role));
         }
     }
+}
+
+/// Returns the step in which the only write of `holder` arrives under its lock, unless `chain` says so.
+fn untold_write(holder: &Holder, chain: &Chain) -> Option<Step> {
+    let run = holder.run;
+    let is_told = chain.has(|kind| match kind {
+        StepKind::LockKept(_, protection) => *protection != Protection::NoExpiryWithoutLeader,
+        StepKind::Ending(..) | StepKind::LockEnd(_, LockEnd::Released(_)) => true,
+        _ => false,
+    });
+    if is_told || run.workload().is_leader() || !run.has_several_faults() {
+        return None;
+    }
+
+    let write = run.writes_of(holder.attempt).next().filter(|write| write.has_lock)?;
+    let is_after_fault = chain.faults().any(|fault| fault.event < write.event);
+    let kind = StepKind::Ending(holder.client, Ending::ArrivesInTime);
+    if is_after_fault { Some(Step { event: write.event, kind }) } else { None }
+}
+
+/// Returns the kind of an earlier outage or partition that keeps the holder of the tenure at `index` from
+/// the service for as long as `fault` does.
+fn covering_fault(run: &Run, fault: &ObservedFault, index: usize) -> Option<FaultKind> {
+    let tenure = &run.tenures[index];
+    let cover = run.chosen_faults().find(|other| {
+        let target = other.fault.target;
+        other.event < fault.event
+            && other.blocks_messages()
+            && target.server().is_none()
+            && target.client().is_none_or(|client| client == tenure.client)
+            && fault.span.to.min(tenure.span.to) <= other.span.to
+    });
+    cover.map(|cover| cover.fault.kind)
 }
 
 impl EpisodeFaults<'_> {

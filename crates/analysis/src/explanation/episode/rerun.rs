@@ -51,11 +51,11 @@ impl ChainBuilder<'_> {
     pub(super) fn confirms(&self, id: FaultId, role: FaultRole, index: usize) -> bool {
         let tenure = &self.run.tenures[index];
         let (moment, least_delay): (fn(&Run, usize) -> Time, _) = match role {
-            // A lease that is followed by a renewal or a release would have expired first.
-            FaultRole::ProlongsLock if tenure.end_reason == Some(LockEndReason::Expired) => {
-                (lock_end, MIN_REPORTED_DELAY)
+            FaultRole::ProlongsLock if tenure.end_reason != Some(LockEndReason::Expired) => {
+                let other = self.without(id).tenures.get(index);
+                return other.is_some_and(|other| other.end_reason == Some(LockEndReason::Expired));
             }
-            FaultRole::ProlongsSession => (lock_end, MIN_REPORTED_DELAY),
+            FaultRole::ProlongsLock | FaultRole::ProlongsSession => (lock_end, MIN_REPORTED_DELAY),
             FaultRole::EndsRelease => (lock_end, Duration::from_micros(1)),
             FaultRole::DelaysHandover => (next_acquisition, MIN_REPORTED_DELAY),
             FaultRole::BlocksRelease(_) if tenure.end_reason == Some(LockEndReason::Released) => {
@@ -75,13 +75,20 @@ impl ChainBuilder<'_> {
             && moment(self.run, index).since(moment(rerun, index)) >= least_delay
     }
 
-    /// Returns whether the tenure at `index` ends with a release by `deadline` in the run without `id`.
+    /// Returns whether the holder of the tenure at `index` is done and has released its lock by `deadline`
+    /// in the run without `id`.
     pub(super) fn releases_without(&self, id: FaultId, index: usize, deadline: Time) -> bool {
-        self.without(id).tenures.get(index).is_some_and(|tenure| {
-            tenure.client == self.run.tenures[index].client
-                && tenure.end_reason == Some(LockEndReason::Released)
-                && tenure.span.to <= deadline
-        })
+        let rerun = self.without(id);
+        // A leader is never done, and a holder that is shut down releases its lock anyway.
+        let is_done = rerun.holder_attempt(index).is_some_and(|attempt| {
+            let replied_at = attempt.write_reply_at.unwrap_or(NEVER);
+            !rerun.workload().is_leader()
+                && replied_at <= attempt.shut_down_at.unwrap_or(replied_at)
+        });
+        is_done
+            && rerun.tenures[index].client == self.run.tenures[index].client
+            && rerun.tenures[index].end_reason == Some(LockEndReason::Released)
+            && rerun.tenures[index].span.to <= deadline
     }
 
     /// Returns whether a partition drops the last renewals of the tenure at `index`, whose lease would expire

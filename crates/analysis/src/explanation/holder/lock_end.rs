@@ -43,7 +43,7 @@ impl Holder<'_> {
             (LockEndReason::Released, _) => return self.unusual_release(),
             // The expiry decides nothing if the service still honored the lock when the write arrived.
             (LockEndReason::Expired, _) if self.overdue_write().is_some() => return None,
-            (_, Some(EndingFault::Clock(id))) if !is_overdue => {
+            (_, Some(EndingFault::Clock(id))) if !is_overdue && !self.is_doomed(end) => {
                 match end.claimant.or(self.fault(id).fault.target.client()) {
                     Some(rival) => by(id, LockEnd::RivalClock(rival)),
                     None if has_servers => key_loss(id),
@@ -82,6 +82,17 @@ impl Holder<'_> {
             (LockEndReason::ConnectionReused, _) => self.ended(stall(), LockEnd::ConnectionReused),
             (LockEndReason::Deleted { by }, _) => self.ended(stall(), LockEnd::DeletedBy(by)),
         })
+    }
+
+    /// Returns whether another fault would have let the lease expire, had a clock not brought its `end` forward.
+    fn is_doomed(&self, end: LockEndCause) -> bool {
+        let Some(period) = end.period else { return false };
+        let whole = period.lease.from + self.run.setup().granted_lease();
+        let is_silenced = (self.obstacle(MessageTopic::Renewal, period.lease.from))
+            .is_some_and(|fault| fault.span.contains(whole));
+        let overruns =
+            !self.renews() && self.stall().is_some() && whole < self.attempt.hold_ended_at;
+        self.run.has_several_faults() && (is_silenced || overruns)
     }
 
     fn node_failure_timing(&self, partition: &ObservedFault) -> NodeFailureTiming {

@@ -18,7 +18,8 @@ impl Holder<'_> {
 
     /// Returns whether the lease expires, and the holder keeps its lock only because of the timing.
     pub fn survives_by_luck(&self) -> bool {
-        self.attempt.lease_expired_at.is_some()
+        // A lease that has only passed in the queue is renewed before the work begins.
+        self.attempt.lease_expired_at > self.attempt.acquired_at
             && !self.run.is_safe_at_any_timing()
             && self.fate().lock.is_some_and(|lock| lock.kind.is_luck())
     }
@@ -58,6 +59,11 @@ impl Holder<'_> {
                 | Protection::LongerLease { renews: false, .. }
                 | Protection::Renewal,
             )) if self.attempt.aborted.is_none() && fault.is_some() => {
+                disruption = self.caused_by(fault)
+            }
+            Some((_, Protection::Consensus))
+                if self.attempt.aborted.is_none() && run.has_several_faults() =>
+            {
                 disruption = self.caused_by(fault)
             }
             _ => {}
@@ -272,8 +278,14 @@ impl Holder<'_> {
                 && period.until <= needed_until
                 && causes.period_at(self.client, period.until) == Some(period)
         });
+        let restart = causes.period_at(self.client, expiry).and_then(|period| period.restarted_by);
         if self.run.setup().profile().has_grace_period() {
             Leeway::GracePeriod
+        } else if let Some(fault) = restart
+            && self.run.has_several_faults()
+            && !self.run.setup().profile().is_timed_by_waiters()
+        {
+            Leeway::Restart(causes[fault].fault.kind)
         } else if has_passed {
             Leeway::LateCheck
         } else {

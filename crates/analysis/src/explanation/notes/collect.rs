@@ -120,7 +120,8 @@ impl Notes<'_> {
         }
         if let Some(index) = self.episodes.worst.tenure {
             let holder = self.builder.holder(index);
-            if holder.is_reused() {
+            let misses_next = run.has_several_faults() && run.trace.outcome.missed > 0;
+            if holder.is_reused() && !misses_next {
                 self.list.push(Note::ReusesLock(holder.client));
             }
         }

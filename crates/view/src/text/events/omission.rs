@@ -1,11 +1,12 @@
 //! Describes what fails to happen.
 
 use locksim_analysis::annotation::OmissionKind;
-use locksim_model::activity::Blocker;
+use locksim_model::activity::{Activity, Blocker};
 use locksim_model::causes::{Denial, FailedMessages};
+use locksim_model::event::MessageTopic;
 use locksim_model::fact::{MessageFate, MessageHeader};
 use locksim_model::protocol::Transport;
-use locksim_model::{FaultKind, Trace};
+use locksim_model::{Duration, FaultKind, Trace};
 
 use crate::text::faults::{fault_noun, message_name};
 use crate::text::names::{capitalize, format_instant};
@@ -46,7 +47,15 @@ pub fn describe_omission(omission: OmissionKind, trace: &Trace) -> String {
 fn describe_streak(streak: FailedMessages, trace: &Trace) -> String {
     let MessageHeader { client, route, topic, .. } = streak.header;
     let kind = trace.causes[streak.fault].fault.kind;
-    let message = capitalize(&message_name(client, route, topic, &trace.setup));
+    // What stands for the release of a crashed client is the end of its connection.
+    let is_dead = (trace.causes.activity_before(client, streak.first + Duration::from_micros(1)))
+        .is_some_and(|last| last.activity == Activity::Dead);
+    let message = if is_dead && topic == MessageTopic::Release && !trace.setup.profile().has_lease()
+    {
+        format!("The packet that closes {client}’s connection")
+    } else {
+        capitalize(&message_name(client, route, topic, &trace.setup))
+    };
     let fault = fault_noun(kind);
 
     let fate = match streak.fate {

@@ -19,6 +19,8 @@ pub(super) enum CustomPart<'a> {
     Restart(ClientId, NewProcess),
     /// The faults of the episodes for which no step is left.
     Rest(&'a [ObservedFault]),
+    /// The job whose email a harmless fault delays, if it delays one.
+    Occasion(&'a ObservedFault),
     /// Why a fault is harmless.
     Reason(&'a ObservedFault, HarmlessReason),
     /// The clauses about several harmless faults that share a reason.
@@ -33,6 +35,10 @@ pub(super) fn word(writer: &VerdictWriter, part: CustomPart) -> String {
         CustomPart::Role(fault, role) => writer.role(fault, role),
         CustomPart::Restart(client, process) => writer.restart(client, process),
         CustomPart::Rest(faults) => writer.remaining_faults(faults),
+        CustomPart::Occasion(fault) => match writer.run.job_due_at(fault.event) {
+            Some(job) if fault.fault.target.writer().is_some() => format!("in job {job}, "),
+            _ => String::new(),
+        },
         CustomPart::Reason(fault, reason) => writer.custom_reason(fault, reason),
         CustomPart::Together(clauses) => join_faults(clauses),
         CustomPart::Shift(Shift::Outcome) => {
@@ -77,6 +83,10 @@ impl VerdictWriter<'_> {
             FaultRole::HidesCrash(holder) => {
                 format!(", which will hide that {} closes", own(holder, "connection"))
             }
+            FaultRole::Overlaps(kind) => {
+                format!(", while {} already blocks its messages", other_fault(fault, kind))
+            }
+            FaultRole::DefersShutdown => ", which puts off its shutdown".into(),
             FaultRole::EndsRelease => ", so it stops trying to release the lock".into(),
             FaultRole::CancelsRestart => " during its shutdown, so it never restarts".into(),
             FaultRole::HandsLockOn => ". Its new process inherits the lock".into(),
@@ -290,6 +300,6 @@ fn join_faults(clauses: &[String]) -> String {
     });
     match merged.collect::<Vec<String>>().as_slice() {
         pair @ [first, _] if first.contains(" and ") => pair.join(", and "),
-        clauses => join_clauses(clauses),
+        clauses => join_clauses(clauses).replace(" again twice", " twice more"),
     }
 }

@@ -2,8 +2,8 @@
 //! returns text that still needs its initial capital and its final period.
 
 use locksim_analysis::explanation::{
-    ExpiryCause, Leeway, LockEnd, LockHazard, NodeFailureTiming, Progress, Protection,
-    ReleaseRetries,
+    Ending, ExpiryCause, Leeway, LockEnd, LockHazard, NodeFailureTiming, Progress, Protection,
+    ReleaseRetries, StepKind,
 };
 use locksim_analysis::run::NEVER;
 use locksim_model::causes::ObservedFault;
@@ -202,7 +202,11 @@ impl VerdictWriter<'_> {
                 && earlier.event < observed.event
                 && attempt.write_sent_at.is_some_and(|at| at <= earlier.span.from)
         });
-        let is_told = is_past_write && progress == Progress::Wrote;
+        let has_arrived = self.episodes.iter().flat_map(|chain| &chain.steps).any(|step| {
+            matches!(step.kind, StepKind::Ending(writer, Ending::Completes(_)) if writer == holder)
+                && step.event < observed.event
+        });
+        let is_told = (is_past_write || has_arrived) && progress == Progress::Wrote;
         let subject = self.holder_that(holder, if is_told { Progress::Started } else { progress });
         let duration =
             nowrap_duration(&format_exact(self.duration(observed))) + self.in_all(observed);
@@ -495,7 +499,7 @@ impl VerdictWriter<'_> {
                     _ if self.setup.profile().is_timed_by_waiters() => {
                         (self.by_luck(), "before that happens")
                     }
-                    Leeway::LateCheck | Leeway::LaterStart => {
+                    Leeway::LateCheck | Leeway::LaterStart | Leeway::Restart(_) => {
                         (self.by_luck(), "before the lock is revoked")
                     }
                 };
@@ -551,6 +555,10 @@ impl VerdictWriter<'_> {
             Protection::Renewal => {
                 format!("{holder}’s {} renews the {lease} lease in the background", self.renewer)
             }
+            Protection::NotRevoked { reason: Leeway::Restart(kind), .. } => format!(
+                "the lease expires by {holder}’s clock, but {backend} restarts every lease after the {}",
+                fault_noun(kind)
+            ),
             Protection::NotRevoked { reason, .. } => {
                 if reason != Leeway::LaterStart
                     && let Some(delay) = mechanisms.late_expiry

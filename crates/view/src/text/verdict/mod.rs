@@ -221,7 +221,8 @@ impl VerdictWriter<'_> {
             StepContent::Rest(faults) => return sentence(&self.custom(CustomPart::Rest(faults))),
         };
         let sentences = parts.iter().enumerate().map(|(index, part)| {
-            let is_sequel = index > 0 && matches!(part.kind, StepKind::Complication(..));
+            let is_sequel = index > 0
+                && matches!(&part.kind, StepKind::Complication(fault, _) if !self.run.is_deferred(fault));
             sentence(&format!("{}{}", if is_sequel { "then " } else { "" }, self.part(&part.kind)))
         });
         let text = sentences.collect::<Vec<String>>().join(" ");

@@ -438,6 +438,9 @@ impl VerdictWriter<'_> {
                     }
                 }
             }
+            Ending::ArrivesInTime => {
+                format!("{client}’s {} arrives before its lock ends", self.write_noun())
+            }
             Ending::Recovers => match self.setup.renewal_deadline() {
                 Some(deadline) => format!(
                     "{client} does not stop, because a retry succeeds within its {} deadline",
