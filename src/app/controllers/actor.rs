@@ -18,6 +18,7 @@ use crate::app::browser;
 use crate::app::state::cards::CardsState;
 use crate::app::state::panels::{Panel, PanelState};
 use crate::app::state::player::PlayerState;
+use crate::app::state::registry::registered;
 use crate::app::state::run::RunState;
 use crate::app::state::timeline::TimelineState;
 use crate::app::state::url::{Change, UrlState};
@@ -51,14 +52,14 @@ impl Actor {
     /// an action.
     pub fn from_context() -> Actor {
         let actor = Actor {
-            url: expect_context(),
-            run: expect_context(),
-            player: expect_context(),
-            cards: expect_context(),
-            panels: expect_context(),
-            timeline: expect_context(),
-            navigator: expect_context(),
-            tools: expect_context(),
+            url: registered(),
+            run: registered(),
+            player: registered(),
+            cards: registered(),
+            panels: registered(),
+            timeline: registered(),
+            navigator: registered(),
+            tools: registered(),
             checkpoints: StoredValue::default(),
         };
         if actor.url.place() == Placement::Page {

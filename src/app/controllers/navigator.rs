@@ -18,6 +18,7 @@ use crate::app::state::drag::DragState;
 use crate::app::state::panels::{Panel, PanelState};
 use crate::app::state::player::PlayerState;
 use crate::app::state::quiz::QuizState;
+use crate::app::state::registry::registered;
 use crate::app::state::run::RunState;
 use crate::app::state::timeline::TimelineState;
 use crate::app::state::url::{Change, UrlState};
@@ -40,15 +41,15 @@ impl Navigator {
     /// Creates the controller from the state in the Leptos context.
     pub fn from_context() -> Navigator {
         Navigator {
-            url: expect_context(),
-            run: expect_context(),
-            player: expect_context(),
-            cards: expect_context(),
-            drag: expect_context(),
-            quiz: expect_context(),
-            timeline: expect_context(),
-            panels: expect_context(),
-            playback: expect_context(),
+            url: registered(),
+            run: registered(),
+            player: registered(),
+            cards: registered(),
+            drag: registered(),
+            quiz: registered(),
+            timeline: registered(),
+            panels: registered(),
+            playback: registered(),
         }
     }
 

@@ -19,6 +19,7 @@ use super::scroller::Scroller;
 use crate::app::state::mode::Mode;
 use crate::app::state::panels::{Panel, PanelState};
 use crate::app::state::player::PlayerState;
+use crate::app::state::registry::registered;
 use crate::app::state::run::RunState;
 use crate::app::state::url::{Change, UrlState};
 
@@ -47,16 +48,16 @@ impl NextStep {
     /// Creates the controller from the state in the Leptos context.
     pub fn from_context() -> NextStep {
         NextStep {
-            url: expect_context(),
-            run: expect_context(),
-            player: expect_context(),
-            panels: expect_context(),
-            playback: expect_context(),
-            navigator: expect_context(),
-            resizer: expect_context(),
-            pauser: expect_context(),
-            scroller: expect_context(),
-            mode: expect_context(),
+            url: registered(),
+            run: registered(),
+            player: registered(),
+            panels: registered(),
+            playback: registered(),
+            navigator: registered(),
+            resizer: registered(),
+            pauser: registered(),
+            scroller: registered(),
+            mode: registered(),
             deferred: StoredValue::new(None),
         }
     }

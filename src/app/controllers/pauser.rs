@@ -1,6 +1,5 @@
 //! Lets the reader pause client A, and turns the press that resumes it into the setting `pause`.
 
-use leptos::prelude::*;
 use locksim_analysis::live::OpenRun;
 use locksim_view::diagram::live::{LiveRun, invites_longer_pause};
 use locksim_view::player::{Input, Motion, Phase};
@@ -9,6 +8,7 @@ use crate::app::browser;
 use crate::app::state::cards::CardsState;
 use crate::app::state::drag::DragState;
 use crate::app::state::player::PlayerState;
+use crate::app::state::registry::registered;
 use crate::app::state::run::RunState;
 use crate::app::state::timeline::TimelineState;
 use crate::app::state::url::{Change, UrlState};
@@ -28,12 +28,12 @@ impl Pauser {
     /// Creates the controller from the state in the Leptos context.
     pub fn from_context() -> Pauser {
         Pauser {
-            url: expect_context(),
-            run: expect_context(),
-            player: expect_context(),
-            cards: expect_context(),
-            drag: expect_context(),
-            timeline: expect_context(),
+            url: registered(),
+            run: registered(),
+            player: registered(),
+            cards: registered(),
+            drag: registered(),
+            timeline: registered(),
         }
     }
 

@@ -14,6 +14,7 @@ use crate::app::state::cards::CardsState;
 use crate::app::state::drag::DragState;
 use crate::app::state::player::PlayerState;
 use crate::app::state::quiz::QuizState;
+use crate::app::state::registry::registered;
 use crate::app::state::run::RunState;
 use crate::app::state::timeline::TimelineState;
 
@@ -32,12 +33,12 @@ impl Playback {
     /// Creates the controller from the state in the Leptos context.
     pub fn from_context() -> Playback {
         Playback {
-            run: expect_context(),
-            player: expect_context(),
-            cards: expect_context(),
-            drag: expect_context(),
-            quiz: expect_context(),
-            timeline: expect_context(),
+            run: registered(),
+            player: registered(),
+            cards: registered(),
+            drag: registered(),
+            quiz: registered(),
+            timeline: registered(),
         }
     }
 

@@ -13,6 +13,7 @@ use super::navigator::Navigator;
 use crate::app::browser;
 use crate::app::state::drag::DragState;
 use crate::app::state::player::PlayerState;
+use crate::app::state::registry::registered;
 use crate::app::state::run::RunState;
 use crate::app::state::timeline::TimelineState;
 use crate::app::state::url::{Change, UrlState};
@@ -53,12 +54,12 @@ impl Resizer {
     /// Creates the controller from the state in the Leptos context.
     pub fn from_context() -> Resizer {
         Resizer {
-            url: expect_context(),
-            run: expect_context(),
-            player: expect_context(),
-            drag: expect_context(),
-            timeline: expect_context(),
-            navigator: expect_context(),
+            url: registered(),
+            run: registered(),
+            player: registered(),
+            drag: registered(),
+            timeline: registered(),
+            navigator: registered(),
         }
     }
 

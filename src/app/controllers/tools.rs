@@ -9,6 +9,7 @@ use super::scroller::Scroller;
 use crate::app::browser;
 use crate::app::state::mode::Mode;
 use crate::app::state::panels::{Panel, PanelState};
+use crate::app::state::registry::registered;
 use crate::app::state::url::{Change, UrlState};
 
 /// The media query for the windows in which the first page has its tools beside the run.
@@ -63,11 +64,11 @@ impl Tools {
     /// Creates the controller from the state in the Leptos context.
     pub fn from_context() -> Tools {
         Tools {
-            url: expect_context(),
-            mode: expect_context(),
-            panels: expect_context(),
-            navigator: expect_context(),
-            scroller: expect_context(),
+            url: registered(),
+            mode: registered(),
+            panels: registered(),
+            navigator: registered(),
+            scroller: registered(),
         }
     }
 

@@ -19,16 +19,16 @@ use crate::app::effect::effect;
 
 use crate::app::components::panels::options::{InlineSettings, Options};
 use crate::app::components::panels::share::Share;
-use crate::app::context::ContextBridge;
 use crate::app::course::Course;
 use crate::app::simulator::service_table::ServiceTable;
+use crate::app::state::registry::Registry;
 
 /// Defines a lazily loaded function that mounts a component in a container.
 macro_rules! chunk {
     ($name:ident from $file:ident: $view:expr) => {
-        split!($name(container: HtmlElement, contexts: ContextBridge) -> (), from $file with page: {
+        split!($name(container: HtmlElement, registry: Registry) -> (), from $file with page: {
             replace_content(container, move || {
-                contexts.provide();
+                registry.provide();
                 $view
             })
         });
@@ -65,21 +65,21 @@ pub enum Chunk {
 type FetchFuture = Pin<Box<dyn Future<Output = bool>>>;
 
 impl Chunk {
-    fn fetch(self, container: HtmlElement, contexts: ContextBridge) -> FetchFuture {
+    fn fetch(self, container: HtmlElement, registry: Registry) -> FetchFuture {
         match self {
-            Chunk::Options => Box::pin(async move { options(container, contexts).await.is_ok() }),
+            Chunk::Options => Box::pin(async move { options(container, registry).await.is_ok() }),
             Chunk::InlineSettings => {
-                Box::pin(async move { settings(container, contexts).await.is_ok() })
+                Box::pin(async move { settings(container, registry).await.is_ok() })
             }
-            Chunk::Compare => Box::pin(async move { compare(container, contexts).await.is_ok() }),
-            Chunk::Faults => Box::pin(async move { faults(container, contexts).await.is_ok() }),
-            Chunk::Course => Box::pin(async move { course(container, contexts).await.is_ok() }),
-            Chunk::Map => Box::pin(async move { map(container, contexts).await.is_ok() }),
-            Chunk::Cards => Box::pin(async move { cards(container, contexts).await.is_ok() }),
-            Chunk::Actions => Box::pin(async move { actions(container, contexts).await.is_ok() }),
-            Chunk::Share => Box::pin(async move { share(container, contexts).await.is_ok() }),
+            Chunk::Compare => Box::pin(async move { compare(container, registry).await.is_ok() }),
+            Chunk::Faults => Box::pin(async move { faults(container, registry).await.is_ok() }),
+            Chunk::Course => Box::pin(async move { course(container, registry).await.is_ok() }),
+            Chunk::Map => Box::pin(async move { map(container, registry).await.is_ok() }),
+            Chunk::Cards => Box::pin(async move { cards(container, registry).await.is_ok() }),
+            Chunk::Actions => Box::pin(async move { actions(container, registry).await.is_ok() }),
+            Chunk::Share => Box::pin(async move { share(container, registry).await.is_ok() }),
             Chunk::ServiceTable => {
-                Box::pin(async move { service_table(container, contexts).await.is_ok() })
+                Box::pin(async move { service_table(container, registry).await.is_ok() })
             }
         }
     }
@@ -109,7 +109,7 @@ fn LoadFailed() -> impl IntoView {
 pub fn load(
     chunk: Chunk,
     container: HtmlElement,
-    contexts: ContextBridge,
+    registry: Registry,
     is_fetched: StoredValue<bool>,
 ) {
     if is_fetched.get_value() {
@@ -119,7 +119,7 @@ pub fn load(
     let focused = browser::focused_control_id(&container);
     let _ = container.set_attribute("aria-busy", "true");
     spawn_local(async move {
-        let is_loaded = chunk.fetch(container.clone(), contexts).await;
+        let is_loaded = chunk.fetch(container.clone(), registry).await;
         let _ = container.remove_attribute("aria-busy");
         if !is_loaded {
             is_fetched.set_value(false);
@@ -133,14 +133,14 @@ pub fn load(
 /// A container that fetches its chunk when `is_wanted` first becomes true.
 #[component]
 pub fn Lazy(chunk: Chunk, is_wanted: Memo<bool>) -> impl IntoView {
-    let contexts = expect_context();
+    let registry = Registry::current();
     let container = NodeRef::<Div>::new();
     let is_fetched = StoredValue::new(false);
     let fetch = move || {
         if let Some(container) = container.get_untracked()
             && is_wanted.get_untracked()
         {
-            load(chunk, (*container).clone(), contexts, is_fetched);
+            load(chunk, (*container).clone(), registry, is_fetched);
         }
     };
     effect(move || {

@@ -15,6 +15,7 @@ use crate::app::effect::effect;
 use crate::app::state::mode::Mode;
 use crate::app::state::player::PlayerState;
 use crate::app::state::quiz::QuizState;
+use crate::app::state::registry::registered;
 use crate::app::state::run::RunState;
 use crate::app::state::timeline::TimelineState;
 use crate::app::state::url::UrlState;
@@ -44,15 +45,15 @@ impl Lesson {
     pub fn start(query_string: &str) -> Lesson {
         let lesson = Lesson {
             position: RwSignal::default(),
-            url: expect_context(),
-            mode: expect_context(),
-            run: expect_context(),
-            player: expect_context(),
-            quiz: expect_context(),
-            timeline: expect_context(),
-            playback: expect_context(),
-            navigator: expect_context(),
-            scroller: expect_context(),
+            url: registered(),
+            mode: registered(),
+            run: registered(),
+            player: registered(),
+            quiz: registered(),
+            timeline: registered(),
+            playback: registered(),
+            navigator: registered(),
+            scroller: registered(),
         };
         lesson.load(query_string);
 

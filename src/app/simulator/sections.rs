@@ -6,20 +6,21 @@ use wasm_bindgen::JsCast as _;
 use web_sys::{Element, HtmlElement};
 
 use crate::app::browser;
-use crate::app::context::{ContextBridge, use_navigator, use_scroller, use_url};
+use crate::app::context::{use_navigator, use_scroller, use_url};
 use crate::app::effect::effect;
 use crate::app::lazy::views::{Chunk, load};
+use crate::app::state::registry::Registry;
 use crate::app::state::url::UrlState;
 
 /// Connects the static sections to the simulator.
 pub fn init() {
     let url = use_url();
     let navigator = use_navigator();
-    let contexts = expect_context();
+    let registry = Registry::current();
     let scroller = use_scroller();
 
     effect(move || {
-        mount_table_on_demand(url, contexts);
+        mount_table_on_demand(url, registry);
         browser::intercept_links(
             ".experiments a[href^='?'], .run-summary a",
             move |link, query| {
@@ -35,7 +36,7 @@ pub fn init() {
 
 /// Replaces the static table with its component when the user interacts with it. If the settings
 /// differ from the defaults, the table is replaced as soon as it scrolls into view.
-fn mount_table_on_demand(url: UrlState, contexts: ContextBridge) {
+fn mount_table_on_demand(url: UrlState, registry: Registry) {
     const ID: &str = "table";
     let Some(container) =
         document().get_element_by_id(ID).and_then(|element| element.dyn_into().ok())
@@ -46,7 +47,7 @@ fn mount_table_on_demand(url: UrlState, contexts: ContextBridge) {
     let is_fetched = StoredValue::new(false);
     let fetch = {
         let container = container.clone();
-        move || load(Chunk::ServiceTable, container.clone(), contexts, is_fetched)
+        move || load(Chunk::ServiceTable, container.clone(), registry, is_fetched)
     };
 
     for event in ["change", "click"] {

@@ -11,6 +11,7 @@ pub mod panels;
 pub mod player;
 pub mod previewed;
 pub mod quiz;
+pub mod registry;
 pub mod run;
 pub mod timeline;
 pub mod url;
