@@ -204,8 +204,8 @@ impl Episodes {
         self.others.push(chain);
     }
 
-    /// Removes each fault from the episodes that it only delays, if another episode claims it. So it does
-    /// from those that say nothing about it, if it is what another one is about.
+    /// Removes the mentions of a fault that another episode tells better: those that say only that it
+    /// delays a client, and those that say nothing about the main fault of another episode.
     fn return_borrowed_faults(&mut self) {
         let claimed: Vec<FaultId> = (self.iter())
             .flat_map(|chain| chain.faults().filter(|fault| chain.claims(fault)))
@@ -213,13 +213,13 @@ impl Episodes {
             .collect();
         let steps = self.iter().flat_map(|chain| &chain.steps);
         let hazards = steps.filter(|step| matches!(step.kind, StepKind::Disruption(..)));
-        let main = Vec::from_iter(hazards.map(|step| step.event));
+        let main_fault_events = Vec::from_iter(hazards.map(|step| step.event));
         for chain in std::iter::once(&mut self.worst).chain(&mut self.others) {
             chain.complications.retain(|step| match step.kind {
                 StepKind::Complication(fault, _) if step.is_borrowed() => {
                     !claimed.contains(&fault.id)
                 }
-                StepKind::Complication(_, None) => !main.contains(&step.event),
+                StepKind::Complication(_, None) => !main_fault_events.contains(&step.event),
                 _ => true,
             });
         }

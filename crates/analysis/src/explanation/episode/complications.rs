@@ -87,7 +87,7 @@ impl ChainBuilder<'_> {
                         | FaultRole::HidesCrash(_),
                     ),
                     Some(index),
-                ) if let Some(kind) = covering_fault(run, fault, index) => {
+                ) if let Some(kind) = covering_fault(run, chain, fault, index) => {
                     Some(FaultRole::Overlaps(kind))
                 }
                 _ => role,
@@ -175,11 +175,16 @@ fn untold_write(holder: &Holder, chain: &Chain) -> Option<Step> {
     if is_after_fault { Some(Step { event: write.event, kind }) } else { None }
 }
 
-/// Returns the kind of an earlier outage or partition that keeps the holder of the tenure at `index` from
+/// Returns the kind of an earlier outage or partition of `chain` that keeps the holder of the tenure at `index` from
 /// the service for as long as `fault` does.
-fn covering_fault(run: &Run, fault: &ObservedFault, index: usize) -> Option<FaultKind> {
+fn covering_fault(
+    run: &Run,
+    chain: &Chain,
+    fault: &ObservedFault,
+    index: usize,
+) -> Option<FaultKind> {
     let tenure = &run.tenures[index];
-    let cover = run.chosen_faults().find(|other| {
+    let cover = chain.faults().find(|other| {
         let target = other.fault.target;
         other.event < fault.event
             && other.blocks_messages()

@@ -51,10 +51,9 @@ impl ChainBuilder<'_> {
     pub(super) fn confirms(&self, id: FaultId, role: FaultRole, index: usize) -> bool {
         let tenure = &self.run.tenures[index];
         let (moment, least_delay): (fn(&Run, usize) -> Time, _) = match role {
-            FaultRole::ProlongsLock if tenure.end_reason != Some(LockEndReason::Expired) => {
-                let other = self.without(id).tenures.get(index);
-                return other.is_some_and(|other| other.end_reason == Some(LockEndReason::Expired));
-            }
+            // There is no expiry to postpone if the lock would have been renewed or released.
+            FaultRole::ProlongsLock if !expires(self.without(id), index) => return false,
+            FaultRole::ProlongsLock if !expires(self.run, index) => return true,
             FaultRole::ProlongsLock | FaultRole::ProlongsSession => (lock_end, MIN_REPORTED_DELAY),
             FaultRole::EndsRelease => (lock_end, Duration::from_micros(1)),
             FaultRole::DelaysHandover => (next_acquisition, MIN_REPORTED_DELAY),
@@ -81,9 +80,9 @@ impl ChainBuilder<'_> {
         let rerun = self.without(id);
         // A leader is never done, and a holder that is shut down releases its lock anyway.
         let is_done = rerun.holder_attempt(index).is_some_and(|attempt| {
-            let replied_at = attempt.write_reply_at.unwrap_or(NEVER);
+            let shut_down_at = attempt.shut_down_at.unwrap_or(NEVER);
             !rerun.workload().is_leader()
-                && replied_at <= attempt.shut_down_at.unwrap_or(replied_at)
+                && attempt.write_reply_at.is_some_and(|at| at <= shut_down_at)
         });
         is_done
             && rerun.tenures[index].client == self.run.tenures[index].client
@@ -232,6 +231,10 @@ fn details(run: &Run) -> (bool, usize, Vec<ClientId>) {
     // How often a leader writes depends on when the simulation stops.
     let unlocked = if run.workload().is_leader() { 0 } else { run.unlocked_writes().count() };
     (needs_luck, unlocked, run.lost_writes(NEVER))
+}
+
+fn expires(run: &Run, index: usize) -> bool {
+    run.tenures.get(index).is_some_and(|tenure| tenure.end_reason == Some(LockEndReason::Expired))
 }
 
 fn lock_end(run: &Run, index: usize) -> Time {

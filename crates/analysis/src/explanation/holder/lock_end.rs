@@ -43,7 +43,9 @@ impl Holder<'_> {
             (LockEndReason::Released, _) => return self.unusual_release(),
             // The expiry decides nothing if the service still honored the lock when the write arrived.
             (LockEndReason::Expired, _) if self.overdue_write().is_some() => return None,
-            (_, Some(EndingFault::Clock(id))) if !is_overdue && !self.is_doomed(end) => {
+            (_, Some(EndingFault::Clock(id)))
+                if !is_overdue && !self.would_expire_anyway(id, end) =>
+            {
                 match end.claimant.or(self.fault(id).fault.target.client()) {
                     Some(rival) => by(id, LockEnd::RivalClock(rival)),
                     None if has_servers => key_loss(id),
@@ -84,15 +86,22 @@ impl Holder<'_> {
         })
     }
 
-    /// Returns whether another fault would have let the lease expire, had a clock not brought its `end` forward.
-    fn is_doomed(&self, end: LockEndCause) -> bool {
+    /// Returns whether a clock that `jump`s only hastens an expiry: another fault would let the whole lease
+    /// pass, and the holder would have had enough time without that.
+    fn would_expire_anyway(&self, jump: FaultId, end: LockEndCause) -> bool {
         let Some(period) = end.period else { return false };
-        let whole = period.lease.from + self.run.setup().granted_lease();
+        let setup = self.run.setup();
+        let full_expiry = period.lease.from + setup.granted_lease();
         let is_silenced = (self.obstacle(MessageTopic::Renewal, period.lease.from))
-            .is_some_and(|fault| fault.span.contains(whole));
-        let overruns =
-            !self.renews() && self.stall().is_some() && whole < self.attempt.hold_ended_at;
-        self.run.has_several_faults() && (is_silenced || overruns)
+            .is_some_and(|fault| fault.span.contains(full_expiry));
+        let needed = setup.clients[self.client].work + MIN_REPORTED_DELAY;
+        let overruns = !self.renews()
+            && self.stall().is_some()
+            && full_expiry < self.attempt.hold_ended_at
+            && needed < self.tenure.span.duration();
+        let is_immediate =
+            self.tenure.span.to.since(self.fault(jump).span.from) < MIN_REPORTED_DELAY;
+        self.run.has_several_faults() && !is_immediate && (is_silenced || overruns)
     }
 
     fn node_failure_timing(&self, partition: &ObservedFault) -> NodeFailureTiming {

@@ -61,8 +61,9 @@ impl Holder<'_> {
             )) if self.attempt.aborted.is_none() && fault.is_some() => {
                 disruption = self.caused_by(fault)
             }
+            // Nor does one that waits for an election.
             Some((_, Protection::Consensus))
-                if self.attempt.aborted.is_none() && run.has_several_faults() =>
+                if self.attempt.aborted.is_none() && run.chosen_faults().next().is_some() =>
             {
                 disruption = self.caused_by(fault)
             }
@@ -282,7 +283,7 @@ impl Holder<'_> {
         if self.run.setup().profile().has_grace_period() {
             Leeway::GracePeriod
         } else if let Some(fault) = restart
-            && self.run.has_several_faults()
+            && self.run.chosen_faults().next().is_some()
             && !self.run.setup().profile().is_timed_by_waiters()
         {
             Leeway::Restart(causes[fault].fault.kind)

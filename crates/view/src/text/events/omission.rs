@@ -47,7 +47,8 @@ pub fn describe_omission(omission: OmissionKind, trace: &Trace) -> String {
 fn describe_streak(streak: FailedMessages, trace: &Trace) -> String {
     let MessageHeader { client, route, topic, .. } = streak.header;
     let kind = trace.causes[streak.fault].fault.kind;
-    // What stands for the release of a crashed client is the end of its connection.
+    // What stands for the release of a crashed client is the end of its connection, which can fail at
+    // the very instant of the crash.
     let is_dead = (trace.causes.activity_before(client, streak.first + Duration::from_micros(1)))
         .is_some_and(|last| last.activity == Activity::Dead);
     let message = if is_dead && topic == MessageTopic::Release && !trace.setup.profile().has_lease()

@@ -19,7 +19,7 @@ pub(super) enum CustomPart<'a> {
     Restart(ClientId, NewProcess),
     /// The faults of the episodes for which no step is left.
     Rest(&'a [ObservedFault]),
-    /// The job whose email a harmless fault delays, if it delays one.
+    /// The start of the sentence about a harmless fault, which names the job whose email it delays.
     Occasion(&'a ObservedFault),
     /// Why a fault is harmless.
     Reason(&'a ObservedFault, HarmlessReason),
@@ -84,7 +84,7 @@ impl VerdictWriter<'_> {
                 format!(", which will hide that {} closes", own(holder, "connection"))
             }
             FaultRole::Overlaps(kind) => {
-                format!(", while {} already blocks its messages", other_fault(fault, kind))
+                format!(", although {} would block its messages anyway", other_fault(fault, kind))
             }
             FaultRole::DefersShutdown => ", which puts off its shutdown".into(),
             FaultRole::EndsRelease => ", so it stops trying to release the lock".into(),

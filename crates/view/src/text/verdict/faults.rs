@@ -34,21 +34,18 @@ impl VerdictWriter<'_> {
     /// Describes a fault so that it cannot be taken for one that a step has named.
     fn further_fault(&self, fault: &ObservedFault) -> String {
         // Faults of different sizes cannot be confused.
+        let has_size = fault.fault.extent.amount().is_some();
         let is_same = |other: ObservedFault| {
             other.event < fault.event
                 && other.fault.has_same_kind_and_target(&fault.fault)
-                && fault
-                    .fault
-                    .extent
-                    .amount()
-                    .is_none_or(|_| other.fault.extent == fault.fault.extent)
+                && (!has_size || other.fault.extent == fault.fault.extent)
         };
         let has_own_ending = fault.fault.restarts_client()
             || self.run.is_cut_short(fault)
             || !self.in_all(fault).is_empty();
-        let is_repeat = !has_own_ending && self.episodes.faults().any(is_same);
+        let recurs = !has_own_ending && self.episodes.faults().any(is_same);
         let start = if self.run.is_deferred(fault) { "once it resumes, " } else { "" };
-        format!("{start}{}{}", self.observed_fault(fault), if is_repeat { " again" } else { "" })
+        format!("{start}{}{}", self.observed_fault(fault), if recurs { " again" } else { "" })
     }
 
     /// Returns the note that lists the harmless faults, each with its reason.

@@ -2,8 +2,8 @@
 //! returns text that still needs its initial capital and its final period.
 
 use locksim_analysis::explanation::{
-    Ending, ExpiryCause, Leeway, LockEnd, LockHazard, NodeFailureTiming, Progress, Protection,
-    ReleaseRetries, StepKind,
+    Chain, Ending, ExpiryCause, Leeway, LockEnd, LockHazard, NodeFailureTiming, Progress,
+    Protection, ReleaseRetries, StepKind,
 };
 use locksim_analysis::run::NEVER;
 use locksim_model::causes::ObservedFault;
@@ -202,8 +202,8 @@ impl VerdictWriter<'_> {
                 && earlier.event < observed.event
                 && attempt.write_sent_at.is_some_and(|at| at <= earlier.span.from)
         });
-        let has_arrived = self.episodes.iter().flat_map(|chain| &chain.steps).any(|step| {
-            matches!(step.kind, StepKind::Ending(writer, Ending::Completes(_)) if writer == holder)
+        let has_arrived = self.episodes.iter().flat_map(Chain::parts).any(|step| {
+            matches!(step.kind, StepKind::Ending(writer, Ending::Completes(_) | Ending::ArrivesInTime) if writer == holder)
                 && step.event < observed.event
         });
         let is_told = (is_past_write || has_arrived) && progress == Progress::Wrote;

@@ -221,9 +221,14 @@ impl VerdictWriter<'_> {
             StepContent::Rest(faults) => return sentence(&self.custom(CustomPart::Rest(faults))),
         };
         let sentences = parts.iter().enumerate().map(|(index, part)| {
-            let is_sequel = index > 0
-                && matches!(&part.kind, StepKind::Complication(fault, _) if !self.run.is_deferred(fault));
-            sentence(&format!("{}{}", if is_sequel { "then " } else { "" }, self.part(&part.kind)))
+            let link = match (&part.kind, parts[..index].last().map(|last| &last.kind)) {
+                (StepKind::Complication(fault, _), _) if self.run.is_deferred(fault) => "",
+                // A lock survives for a whole span of time, which the next fault may fall into.
+                (StepKind::Complication(..), Some(StepKind::LockKept(..))) => "meanwhile, ",
+                (StepKind::Complication(..), Some(_)) => "then ",
+                _ => "",
+            };
+            sentence(&format!("{link}{}", self.part(&part.kind)))
         });
         let text = sentences.collect::<Vec<String>>().join(" ");
 
