@@ -12,7 +12,7 @@ mod rivals;
 
 use locksim_model::activity::Activity;
 use locksim_model::causes::{ActivitySpan, FaultId, ObservedFault};
-use locksim_model::{ClientId, Interval, Time};
+use locksim_model::{ClientId, FaultKind, Interval, OutcomeClass, Time};
 
 pub use self::numbering::{NumberedStep, StepContent};
 pub(super) use self::rerun::Influence;
@@ -94,6 +94,7 @@ impl Episodes {
         episodes.shorten_late_restart(run);
         episodes.introduce_faults_once();
         episodes.add_remaining_faults(builder);
+        episodes.credit_preventions(builder);
         episodes.keep_takeovers_in_order(run);
         episodes.introduce_interim_holders(run);
         episodes
@@ -127,6 +128,25 @@ impl Episodes {
                 Influence::Direct(_) => FaultRole::ChangesOutcome,
             };
             self.worst.add_complication(fault, Some(role));
+        }
+    }
+
+    /// Says what a pause or a delay prevents, if the episodes tell only that it holds up a holder.
+    fn credit_preventions(&mut self, builder: &ChainBuilder) {
+        let class = builder.run.trace.outcome.class();
+        let chains = std::iter::once(&mut self.worst).chain(&mut self.others);
+        for step in chains.flat_map(|chain| &mut chain.complications) {
+            if let StepKind::Complication(fault, role) = &mut step.kind
+                && matches!(
+                    role,
+                    None | Some(FaultRole::StallsHolder | FaultRole::BlocksRenewal(_))
+                )
+                && matches!(fault.fault.kind, FaultKind::Pause | FaultKind::Delay)
+                && let other = builder.without(fault.id).trace.outcome.class()
+                && other < class.min(OutcomeClass::Stuck)
+            {
+                *role = Some(FaultRole::Prevents(other));
+            }
         }
     }
 

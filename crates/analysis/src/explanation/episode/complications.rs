@@ -88,7 +88,12 @@ impl ChainBuilder<'_> {
                     ),
                     Some(index),
                 ) if let Some(kind) = covering_fault(run, chain, fault, index) => {
-                    Some(FaultRole::Overlaps(kind))
+                    // A pause also holds up the work.
+                    Some(if fault.blocks_messages() {
+                        FaultRole::Overlaps(kind)
+                    } else {
+                        FaultRole::StallsHolder
+                    })
                 }
                 _ => role,
             };
@@ -128,7 +133,7 @@ impl ChainBuilder<'_> {
             // That the work is held up matters more than a renewal, if the holder then exits anyway.
             let is_minor = |step: &Step| {
                 matches!(step.kind, StepKind::Complication(fault, role) if fault.id == stall.id
-                    && matches!(role, None | Some(FaultRole::BlocksRenewal(_) | FaultRole::Overlaps(_) | FaultRole::StallsHolder)))
+                    && matches!(role, None | Some(FaultRole::BlocksRenewal(_) | FaultRole::StallsHolder)))
             };
             let has_minor_role = chain.complications.iter().any(is_minor);
             if !has_minor_role && chain.names(stall) {

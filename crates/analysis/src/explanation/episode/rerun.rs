@@ -227,6 +227,11 @@ fn ends_alike(one: &Run, other: &Run) -> bool {
 /// Returns what a verdict says beyond the violations: whether a write needs luck, how many updates or
 /// emails arrive without the lock, and whose writes are lost.
 fn details(run: &Run) -> (bool, usize, Vec<ClientId>) {
+    // Beside a lost write, a duplicate or an overlap, luck does not matter.
+    if run.trace.outcome.class() <= OutcomeClass::Concurrent {
+        return (false, 0, run.lost_writes(NEVER));
+    }
+
     let needs_luck = run.trace.outcome.late_accepted > 0 || unguarded_write(run).is_some();
     // How often a leader writes depends on when the simulation stops.
     let unlocked = if run.workload().is_leader() { 0 } else { run.unlocked_writes().count() };

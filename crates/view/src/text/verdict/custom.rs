@@ -84,7 +84,10 @@ impl VerdictWriter<'_> {
                 format!(", which will hide that {} closes", own(holder, "connection"))
             }
             FaultRole::Overlaps(kind) => {
-                format!(", although {} would block its messages anyway", other_fault(fault, kind))
+                format!(
+                    ", although {} would block the same messages anyway",
+                    other_fault(fault, kind)
+                )
             }
             FaultRole::DefersShutdown => ", which puts off its shutdown".into(),
             FaultRole::EndsRelease => ", so it stops trying to release the lock".into(),

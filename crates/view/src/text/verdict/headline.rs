@@ -135,7 +135,14 @@ impl VerdictWriter<'_> {
             }
             Headline::Duplicate(count) => format!("The email is sent {}", format_times(*count)),
             Headline::Duplicates(count) => {
-                format!("{} emails are sent more than once", capitalize(&spell_number(*count)))
+                // The duplicates go on if the last job of the simulation has one.
+                let last = self.run.jobs.iter().rfind(|job| job.deliveries > 0);
+                let bound =
+                    if last.is_some_and(|job| job.deliveries > 1) { "at least " } else { "" };
+                capitalize(&format!(
+                    "{bound}{} emails are sent more than once",
+                    spell_number(*count)
+                ))
             }
             Headline::WorkOverlaps(overlaps) => {
                 let subject = if workload.is_scheduled() { "Jobs" } else { "Leaders" };
