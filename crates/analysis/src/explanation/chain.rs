@@ -12,7 +12,7 @@ use std::cell::OnceCell;
 use locksim_model::causes::ObservedFault;
 use locksim_model::engine::StepBudget;
 use locksim_model::event::{LockEndReason, RejectReason, Write};
-use locksim_model::{ClientId, OutcomeClass, Property, Time};
+use locksim_model::{ClientId, FaultKind, OutcomeClass, Property, Time};
 
 use super::downtime::{self, Downtime, ends_with_election};
 use super::ending::{self, erased_writes, unread_writes};
@@ -95,6 +95,15 @@ impl Chain {
     /// Returns whether a step on a bare majority stands for the [hidden servers](Self::hidden_servers).
     pub(super) fn states_hidden_servers(&self) -> bool {
         self.has(|kind| matches!(kind, StepKind::Disruption(_, LockHazard::BareMajority)))
+    }
+
+    /// Returns whether `fault` sets the clock of a holder ahead, whose lock then outlives its lease.
+    pub(super) fn stores_late_expiry(&self, fault: &ObservedFault) -> bool {
+        fault.fault.kind == FaultKind::ClockJump
+            && self.has(|kind| {
+                matches!(kind, StepKind::LockKept(holder, Protection::NotRevoked { .. })
+                    if fault.fault.target.client() == Some(*holder))
+            })
     }
 
     pub(super) fn first_event(&self) -> usize {

@@ -255,7 +255,10 @@ pub(super) fn recovery(run: &Run, holder: &Holder, told: Option<ObservedFault>) 
     let would_stop = run.setup().abort_policy(holder.client) > AbortPolicy::Never;
     let has_own_limit =
         run.setup().renewal_deadline().is_some() || holder.attempt.lease_expired_at.is_some();
-    if !would_stop || !has_own_limit || fault.fault.kind == FaultKind::Pause {
+    // A library that watches its lock gives up only after an error, and a hanging request returns none.
+    let only_hangs = run.setup().profile().notifies_holder()
+        && run.chosen_fault(fault.id).is_some_and(|outage| outage.fault.kind == FaultKind::Outage);
+    if !would_stop || !has_own_limit || only_hangs || fault.fault.kind == FaultKind::Pause {
         return None;
     }
 

@@ -119,6 +119,9 @@ impl Episodes {
             let role = match builder.influence(fault, self) {
                 Influence::None | Influence::Timing => continue,
                 Influence::Downtime => FaultRole::DelaysHandover,
+                Influence::Direct(_) if self.worst.stores_late_expiry(fault) => {
+                    FaultRole::ProlongsLock
+                }
                 Influence::Direct(other) if other.is_violation() && other < class => {
                     FaultRole::Prevents(other)
                 }

@@ -328,6 +328,13 @@ impl LockService {
         }
     }
 
+    /// Handles the exit of a client's process, which sends no message about that.
+    pub fn on_process_exit(&mut self, process: ProcessId, context: &mut Context) {
+        if let LockService::Sessions(server) = self {
+            server.end_watch(process, context);
+        }
+    }
+
     /// Handles the start or end of a client's network partition.
     pub fn on_connectivity_change(&mut self, client: ClientId, context: &mut Context) {
         match self {

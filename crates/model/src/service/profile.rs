@@ -147,9 +147,17 @@ impl ServiceProfile {
         matches!(self.protocol, Protocol::Sessions(_))
     }
 
-    /// Returns whether the service keeps a session for a fixed time after its lease has expired.
+    /// Returns the fixed time for which the service keeps a session after its lease has expired.
+    pub fn grace_period(&self) -> Duration {
+        match self.protocol {
+            Protocol::Sessions(rules) => rules.grace_period,
+            _ => Duration::ZERO,
+        }
+    }
+
+    /// Returns whether the service has a [grace period](Self::grace_period).
     pub fn has_grace_period(&self) -> bool {
-        matches!(self.protocol, Protocol::Sessions(rules) if !rules.grace_period.is_zero())
+        !self.grace_period().is_zero()
     }
 
     /// Returns whether a holder watches its lock, and so learns immediately that it has lost it.

@@ -105,7 +105,8 @@ impl Actors<'_> {
             }
             // The client schedules its own restart, because it may handle the fault later or never.
             (FaultKind::Crash | FaultKind::Shutdown, Target::Client(id)) => {
-                return self.client(id).begin_fault(kind, duration, context);
+                self.client(id).begin_fault(kind, duration, context);
+                return self.report_exit(id, context);
             }
             (_, Target::Client(id)) => self.client(id).begin_fault(kind, duration, context),
             // The fault table rules out all other targets.
@@ -160,11 +161,22 @@ impl Actors<'_> {
                 self.client(id).restart(context);
                 self.connect_new_process(id, context);
             }
-            (_, Target::Client(id)) => self.client(id).end_fault(kind, context),
+            (_, Target::Client(id)) => {
+                self.client(id).end_fault(kind, context);
+                // A shutdown can have waited for the end of a pause.
+                self.report_exit(id, context);
+            }
             (
                 _,
                 Target::Connection(..) | Target::Message(..) | Target::Server(_) | Target::Service,
             ) => {}
+        }
+    }
+
+    /// Tells the service if the process of a client has exited.
+    fn report_exit(&mut self, id: ClientId, context: &mut Context) {
+        if self.client(id).has_exited() {
+            self.service.on_process_exit(context.process(id), context);
         }
     }
 

@@ -36,6 +36,16 @@ impl ChainBuilder<'_> {
         self.reruns[index].get_or_init(|| self.rerun(self.sharing(id)))
     }
 
+    /// Returns the run without the fault `id`, and without each outage and failover that begins during
+    /// the tenure at `index`. Any of those would restart the lease in its place.
+    fn without_restarts(&self, id: FaultId, index: usize) -> Run {
+        let tenure = self.run.tenures[index].span;
+        let restarts = self.faults.iter().filter(|other| {
+            other.id == id || self.run.stops_service(other) && tenure.contains(other.span.from)
+        });
+        self.rerun(restarts.map(|other| other.fault))
+    }
+
     fn sharing(&self, id: FaultId) -> impl Iterator<Item = Fault> {
         self.faults.iter().filter(move |other| other.id == id).map(|other| other.fault)
     }
@@ -52,8 +62,10 @@ impl ChainBuilder<'_> {
         let tenure = &self.run.tenures[index];
         let (moment, least_delay): (fn(&Run, usize) -> Time, _) = match role {
             // There is no expiry to postpone if the lock would have been renewed or released.
+            FaultRole::ProlongsLock if !expires(self.run, index) => {
+                return expires(&self.without_restarts(id, index), index);
+            }
             FaultRole::ProlongsLock if !expires(self.without(id), index) => return false,
-            FaultRole::ProlongsLock if !expires(self.run, index) => return true,
             FaultRole::ProlongsLock | FaultRole::ProlongsSession => (lock_end, MIN_REPORTED_DELAY),
             FaultRole::EndsRelease => (lock_end, Duration::from_micros(1)),
             FaultRole::DelaysHandover => (next_acquisition, MIN_REPORTED_DELAY),

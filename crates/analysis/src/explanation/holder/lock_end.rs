@@ -433,6 +433,10 @@ impl Holder<'_> {
             && setup.profile().is_timed_by_waiters()
             && !setup.releases_at_shutdown
             && !failure.is_some_and(|fault| fault.span.contains(attempt.hold_ended_at))
+            && !self
+                .faults
+                .iter()
+                .any(|fault| fault.blocks_messages() && fault.span.contains(attempt.hold_ended_at))
             && self.run.disconnection_at(self.client, attempt.hold_ended_at).is_none()
     }
 

@@ -279,14 +279,24 @@ impl Holder<'_> {
                 && period.until <= needed_until
                 && causes.period_at(self.client, period.until) == Some(period)
         });
-        let restart = causes.period_at(self.client, expiry).and_then(|period| period.restarted_by);
-        if self.run.setup().profile().has_grace_period() {
-            Leeway::GracePeriod
-        } else if let Some(fault) = restart
+        let profile = self.run.setup().profile();
+        let period = causes.period_at(self.client, expiry);
+        // The grace period is why the lock survives only if the holder is back before its end.
+        let renewal = self.attempt.renewals.iter().find(|at| expiry <= **at);
+        let back_at = needed_until.min(renewal.copied().unwrap_or(NEVER));
+        let restart = (causes.leases.iter())
+            .filter(|other| {
+                other.lease.client == self.client && other.until + profile.grace_period() < back_at
+            })
+            .filter(|other| period.is_some_and(|period| period.lease.from <= other.lease.from))
+            .find_map(|other| other.restarted_by);
+        if let Some(fault) = restart
             && self.run.chosen_faults().next().is_some()
-            && !self.run.setup().profile().is_timed_by_waiters()
+            && !profile.is_timed_by_waiters()
         {
             Leeway::Restart(causes[fault].fault.kind)
+        } else if profile.has_grace_period() {
+            Leeway::GracePeriod
         } else if has_passed {
             Leeway::LateCheck
         } else {

@@ -236,6 +236,14 @@ impl SessionService {
         }
     }
 
+    /// Removes a waiter that has exited, if waiters race for the lock. Such a waiter has to send another
+    /// request once the lock is free, so a dead one cannot win it.
+    pub fn end_watch(&mut self, process: ProcessId, context: &mut Context) {
+        if self.rules.waiters_race && self.holder_id() != Some(process) {
+            self.remove_session(process, LockEndReason::Released, context);
+        }
+    }
+
     /// Returns the current lock holder.
     pub fn holder_id(&self) -> Option<ProcessId> {
         self.holder_session().map(|session| session.process)
