@@ -1,9 +1,10 @@
 //! Sorting that adds little to the size of the page.
 //!
 //! Each call of a sort method of the standard library compiles its own copy of the algorithm, about
-//! 5 kB of WebAssembly. These methods share one copy, which sorts indices.
+//! 5 kB of WebAssembly. These methods share one short merge sort of indices.
 
 use std::cmp::Ordering;
+use std::ops::Range;
 
 /// Stable sorting with one copy of the algorithm for all element types.
 pub trait CompactSort<T> {
@@ -24,17 +25,28 @@ impl<T> CompactSort<T> for Vec<T> {
         if self.len() < 2 {
             return;
         }
-        let order = sorted_indices(self.len(), &|a, b| key(&self[a]).cmp(&key(&self[b])));
+        let order = sorted_indices(0..self.len(), &|a, b| key(&self[a]).cmp(&key(&self[b])));
         let mut elements: Vec<Option<T>> = self.drain(..).map(Some).collect();
         self.extend(order.into_iter().filter_map(|index| elements[index].take()));
     }
 }
 
-#[inline(never)]
-fn sorted_indices(count: usize, compare: &dyn Fn(usize, usize) -> Ordering) -> Vec<usize> {
-    let mut indices: Vec<usize> = (0..count).collect();
-    indices.sort_by(|a, b| compare(*a, *b));
-    indices
+fn sorted_indices(indices: Range<usize>, compare: &dyn Fn(usize, usize) -> Ordering) -> Vec<usize> {
+    if indices.clone().skip(1).all(|index| compare(index - 1, index).is_le()) {
+        return indices.collect();
+    }
+
+    let middle = indices.start.midpoint(indices.end);
+    let mut earlier = sorted_indices(indices.start..middle, compare).into_iter().peekable();
+    let mut merged = Vec::with_capacity(indices.len());
+    for later in sorted_indices(middle..indices.end, compare) {
+        while let Some(index) = earlier.next_if(|index| compare(*index, later).is_le()) {
+            merged.push(index);
+        }
+        merged.push(later);
+    }
+    merged.extend(earlier);
+    merged
 }
 
 #[cfg(test)]
@@ -46,5 +58,17 @@ mod tests {
         let mut pairs = vec![(2, 'a'), (1, 'b'), (2, 'c'), (0, 'd'), (1, 'e')];
         pairs.compact_sort_by_key(|(key, _)| *key);
         assert_eq!(pairs, [(0, 'd'), (1, 'b'), (1, 'e'), (2, 'a'), (2, 'c')]);
+    }
+
+    #[test]
+    fn agrees_with_the_standard_library() {
+        for count in 0..200 {
+            let mut pairs =
+                Vec::from_iter((0..count).map(|index| (index * index * 31 % 17, index)));
+            let mut expected = pairs.clone();
+            expected.sort_by_key(|(key, _)| *key);
+            pairs.compact_sort_by_key(|(key, _)| *key);
+            assert_eq!(pairs, expected);
+        }
     }
 }
