@@ -76,7 +76,7 @@ export interface Keys {
   "lock-delay"?: string | number;
   /** How long a Consul holder retries its watch after an error, before it reports the lock as lost, in seconds. That is `MonitorRetries` times `MonitorRetryTime` in Go, and 3 for `consul lock`. A holder also gives up at an error once no renewal has succeeded for a whole TTL, and one that does not renew retries nothing. */
   "watch-retry"?: string | number;
-  /** Whether a Consul session depends on the `serfHealth` check of its node, and so ends about 5 s after its host is partitioned or pauses. */
+  /** Whether a Consul session depends on the `serfHealth` check of its node, and so ends about 5 s after its host is partitioned. The fault `pause` stops only the process, so the node stays healthy. */
   "node-check"?: boolean | "on" | "off";
   /** How long a request may go unanswered, in seconds. `half` is half of the renewal deadline, but at least 1. For this and the next four parameters, `auto` is the library’s default. Without `library`, stating one of them replaces the ideal connection by that of the service’s usual client. */
   "request-timeout"?: string | number;

@@ -181,6 +181,16 @@ impl Holder<'_> {
             return Some((expiry, Protection::NotRevoked { reason, covers_write, renews }));
         }
 
+        // A client that has not yet learned of its grant has no lease of its own to see expire.
+        if run.has_several_faults()
+            && let Some((id, _)) = run.prolonged_leases().find(|(_, tenure)| *tenure == self.tenure)
+            && let outage = &run.trace.causes[id]
+            && self.attempt.acquired_at >= Some(outage.span.to)
+            && let Some(event) = outage.end_event
+        {
+            return Some((event, Protection::NoExpiryWithoutLeader));
+        }
+
         let renewal = own_event(start, is_renewal);
         let stalls_only_work = |observed: &ObservedFault| {
             (self.renewal_policy() == RenewalPolicy::Always

@@ -2,7 +2,7 @@
 
 use locksim_analysis::explanation::{FaultRole, HarmlessFault, HarmlessReason};
 use locksim_model::causes::ObservedFault;
-use locksim_model::{Duration, Fault, Route, RunEndReason, Start, Target, Time};
+use locksim_model::{Duration, Fault, FaultKind, Route, RunEndReason, Start, Target, Time};
 
 use super::custom::CustomPart;
 use super::{VerdictWriter, sentence};
@@ -31,6 +31,16 @@ impl VerdictWriter<'_> {
         })
     }
 
+    /// Returns whether `fault` is a crash during a pause that a step has named.
+    pub(super) fn ends_told_pause(&self, fault: &ObservedFault) -> bool {
+        fault.fault.kind == FaultKind::Crash
+            && self.episodes.faults().any(|pause| {
+                (pause.fault.kind, pause.fault.target) == (FaultKind::Pause, fault.fault.target)
+                    && pause.event < fault.event
+                    && pause.span.contains(fault.span.from)
+            })
+    }
+
     /// Describes a fault so that it cannot be taken for one that a step has named.
     fn further_fault(&self, fault: &ObservedFault) -> String {
         // Faults of different sizes cannot be confused.
@@ -44,7 +54,13 @@ impl VerdictWriter<'_> {
             || self.run.is_cut_short(fault)
             || !self.in_all(fault).is_empty();
         let recurs = !has_own_ending && self.episodes.faults().any(is_same);
-        let start = if self.run.is_deferred(fault) { "once it resumes, " } else { "" };
+        let start = if self.run.is_deferred(fault) {
+            "once it resumes, "
+        } else if self.ends_told_pause(fault) {
+            "still paused, "
+        } else {
+            ""
+        };
         format!("{start}{}{}", self.observed_fault(fault), if recurs { " again" } else { "" })
     }
 

@@ -51,6 +51,18 @@ impl VerdictWriter<'_> {
                 ", and only luck prevents a duplicate"
             }
             (Some(Tone::Luck), _) => ", and only luck prevents a lost write",
+            // A timer that fires after the lock-delay could still run the job.
+            (Some(Tone::Safe), LateWrite(_) | LateEmails(_))
+                if self.run.has_several_faults()
+                    && !self.setup.profile().lock_delay().is_zero() =>
+            {
+                ", but during the lock-delay"
+            }
+            (Some(Tone::Safe), NothingLost)
+                if explanation.notes.iter().any(|note| matches!(note, Note::RepeatedUpdate(_))) =>
+            {
+                ", but an update is applied twice"
+            }
             (Some(Tone::Safe), LateWrite(_) | LateEmails(_)) => {
                 ", but nobody else could have run the job"
             }

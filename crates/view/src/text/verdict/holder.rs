@@ -21,14 +21,12 @@ use crate::text::phrases::{format_approx, format_duration, spell_number};
 use crate::text::precision::format_exact;
 use crate::text::services::{ReleaseText, clock_clause, release_text};
 
-/// What a client does whose crash cuts its pause short.
-const ENDLESS_PAUSE: &str = "pauses and never resumes";
-
 impl VerdictWriter<'_> {
     /// Describes a fault as it turned out, which is more specific than how it was configured.
     pub(super) fn observed_fault(&self, observed: &ObservedFault) -> String {
         match observed.fault.target.client() {
-            Some(client) if self.run.is_cut_short(observed) => format!("{client} {ENDLESS_PAUSE}"),
+            // A pause that a crash cuts short has no duration.
+            Some(client) if self.run.is_cut_short(observed) => format!("{client} pauses"),
             _ => self.effect(observed) + self.in_all(observed),
         }
     }
@@ -207,7 +205,11 @@ impl VerdictWriter<'_> {
                 && step.event < observed.event
         });
         let is_told = (is_past_write || has_arrived) && progress == Progress::Wrote;
-        let subject = self.holder_that(holder, if is_told { Progress::Started } else { progress });
+        let subject = if self.ends_told_pause(observed) {
+            format!("still paused, {holder}")
+        } else {
+            self.holder_that(holder, if is_told { Progress::Started } else { progress })
+        };
         let duration =
             nowrap_duration(&format_exact(self.duration(observed))) + self.in_all(observed);
         let renewal = |text: &str| if stops_renewals { text.to_string() } else { String::new() };
@@ -224,7 +226,7 @@ impl VerdictWriter<'_> {
                 format!("{fault}, while the lock that {holder} did not release is still held")
             }
             FaultKind::Pause if self.run.is_cut_short(observed) => {
-                format!("{subject} {ENDLESS_PAUSE}{}", renewal(", so it cannot renew its lease"))
+                format!("{subject} pauses{}", renewal(" and cannot renew its lease"))
             }
             FaultKind::Pause if progress == Progress::Checked => {
                 let check = if has_lease {
@@ -304,6 +306,9 @@ impl VerdictWriter<'_> {
                 format!(
                     "as before, the lock stays held until a client has seen the Lease unchanged for {lease}"
                 )
+            }
+            LockEnd::ExpiredAgain(_) if self.setup.profile().has_grace_period() => {
+                format!("as before, {}", (mechanisms.expiry)(self.setup.granted_lease()))
             }
             LockEnd::ExpiredAgain(ExpiryCause::Dead | ExpiryCause::NotReleased) => {
                 format!("as before, the lock stays held until {holder}’s lease expires")

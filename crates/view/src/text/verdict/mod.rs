@@ -222,7 +222,11 @@ impl VerdictWriter<'_> {
         };
         let sentences = parts.iter().enumerate().map(|(index, part)| {
             let link = match (&part.kind, parts[..index].last().map(|last| &last.kind)) {
-                (StepKind::Complication(fault, _), _) if self.run.is_deferred(fault) => "",
+                (StepKind::Complication(fault, _), _)
+                    if self.run.is_deferred(fault) || self.ends_told_pause(fault) =>
+                {
+                    ""
+                }
                 // A lock survives for a whole span of time, which the next fault may fall into.
                 (StepKind::Complication(..), Some(StepKind::LockKept(..))) => "meanwhile, ",
                 (StepKind::Complication(..), Some(_)) => "then ",

@@ -168,7 +168,7 @@ fn assert_steps_agree_with_clients(trace: &SimulatedRun) {
         let wrote = did(|kind| kind == EventKind::WriteReplyReceived { accepted: true });
         claim("pauses", did(|kind| matches!(kind, EventKind::Paused { .. })));
         claim("resumes", did(|kind| kind == EventKind::Resumed));
-        claim("never resumes", did(|kind| kind == EventKind::Crashed));
+        claim("till paused, ", did(|kind| kind == EventKind::Crashed));
         claim("hangs", did(|kind| kind == EventKind::Hung));
         claim("shut down", did(|kind| matches!(kind, EventKind::ShutDown { .. })));
         claim("crashes", did(|kind| kind == EventKind::Crashed));
