@@ -181,13 +181,7 @@ impl Holder<'_> {
             return Some((expiry, Protection::NotRevoked { reason, covers_write, renews }));
         }
 
-        // A client that has not yet learned of its grant has no lease of its own to see expire.
-        if run.has_several_faults()
-            && let Some((id, _)) = run.prolonged_leases().find(|(_, tenure)| *tenure == self.tenure)
-            && let outage = &run.trace.causes[id]
-            && self.attempt.acquired_at >= Some(outage.span.to)
-            && let Some(event) = outage.end_event
-        {
+        if let Some(event) = self.restart_before_acquisition() {
             return Some((event, Protection::NoExpiryWithoutLeader));
         }
 
@@ -229,6 +223,16 @@ impl Holder<'_> {
                 Some((own_event(start, is_release)?, Protection::DoneInTime { has_renewed }))
             }
         }
+    }
+
+    /// Returns the event in which the service restarts a lease that has passed before the holder learns of
+    /// its grant. Such a holder has no lease of its own to see expire.
+    fn restart_before_acquisition(&self) -> Option<usize> {
+        let run = self.run;
+        let (id, _) = run.prolonged_leases().find(|(_, tenure)| *tenure == self.tenure)?;
+        let outage = &run.trace.causes[id];
+        let is_unaware = self.attempt.acquired_at >= Some(outage.span.to);
+        if is_unaware && run.has_several_faults() { outage.end_event } else { None }
     }
 
     /// Returns the event that ends the outage which is in progress `at` that time.

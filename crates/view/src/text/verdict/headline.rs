@@ -119,6 +119,13 @@ impl VerdictWriter<'_> {
         }
     }
 
+    fn duplicates(&self, count: usize) -> String {
+        // The duplicates go on if the last job of the simulation has one.
+        let last = self.run.jobs.iter().rfind(|job| job.deliveries > 0);
+        let bound = if last.is_some_and(|job| job.deliveries > 1) { "at least " } else { "" };
+        capitalize(&format!("{bound}{} emails are sent more than once", spell_number(count)))
+    }
+
     fn single_overlap(&self, overlap: &Overlap) -> String {
         let has_same_clients = overlap.first_clients == overlap.clients;
         let subject = match (self.run.workload().is_scheduled(), has_same_clients) {
@@ -146,16 +153,7 @@ impl VerdictWriter<'_> {
                 )
             }
             Headline::Duplicate(count) => format!("The email is sent {}", format_times(*count)),
-            Headline::Duplicates(count) => {
-                // The duplicates go on if the last job of the simulation has one.
-                let last = self.run.jobs.iter().rfind(|job| job.deliveries > 0);
-                let bound =
-                    if last.is_some_and(|job| job.deliveries > 1) { "at least " } else { "" };
-                capitalize(&format!(
-                    "{bound}{} emails are sent more than once",
-                    spell_number(*count)
-                ))
-            }
+            Headline::Duplicates(count) => self.duplicates(*count),
             Headline::WorkOverlaps(overlaps) => {
                 let subject = if workload.is_scheduled() { "Jobs" } else { "Leaders" };
                 let bound = self
