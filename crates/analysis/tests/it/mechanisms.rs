@@ -45,6 +45,7 @@ const WRITTEN: &[&str] = &[
     "service=redis&scenario=normal&hold=10",
     "service=zookeeper&pause=4.4",
     "scenario=custom&faults=pause:A:0.03:8",
+    "service=chubby&scenario=custom&work=3&faults=pause:A:1:6,failover:service:3",
     "library=shedlock&hold=2m&starts=0,5&scenario=custom&faults=jump:B:0:3m",
     "service=redis&scenario=custom&renew=on&work=20&lag=4500&faults=failover:service:6",
     "service=redis&scenario=custom&work=3&faults=failover:service:1",
@@ -199,6 +200,11 @@ fn no_faults(params: &mut Params) {
 fn no_partitions(params: &mut Params) {
     params.faults =
         params.faults.filter_map(|_, fault| (fault.kind != FaultKind::Partition).then_some(fault));
+}
+
+fn only_pauses(params: &mut Params) {
+    params.faults =
+        params.faults.filter_map(|_, fault| (fault.kind == FaultKind::Pause).then_some(fault));
 }
 
 fn quick_restart(params: &mut Params) {
@@ -445,9 +451,7 @@ claims! {
     kept!(P::NotRevoked { reason: Leeway::LaterStart, .. }) => [
         inherent("a request always takes time to arrive"),
     ],
-    kept!(P::NotRevoked { reason: Leeway::Restart(_), .. }) => [
-        inherent("the trace records which fault has restarted the lease"),
-    ],
+    kept!(P::NotRevoked { reason: Leeway::Restart(_), .. }) => [with(only_pauses, is_lost)],
     kept!(P::NoExpiryWithoutLeader) => [with(on_redis, is_lost)],
     kept!(P::OtherClock) => [
         with(on_redis, is_lost)
