@@ -91,6 +91,8 @@ impl Episodes {
         episodes.end_at_handovers(run);
         episodes.drop_late_handovers(run);
         episodes.drop_late_overwrites();
+        // Other episodes may tell all that one had to say.
+        episodes.others.retain(|chain| !chain.parts().is_empty());
         episodes.shorten_late_restart(run);
         episodes.introduce_faults_once();
         episodes.add_remaining_faults(builder);

@@ -61,7 +61,7 @@ impl VerdictWriter<'_> {
             (Some(Tone::Safe), NothingLost)
                 if explanation.notes.iter().any(|note| matches!(note, Note::RepeatedUpdate(_))) =>
             {
-                ", but an update is applied twice"
+                ", but an update is repeated"
             }
             (Some(Tone::Safe), LateWrite(_) | LateEmails(_)) => {
                 ", but nobody else could have run the job"
