@@ -162,6 +162,14 @@ pub struct ObservedFault {
 }
 
 impl ObservedFault {
+    /// Returns whether this is a crash of a process during its `pause`.
+    pub fn cuts_short(&self, pause: &ObservedFault) -> bool {
+        (self.fault.kind, pause.fault.kind) == (FaultKind::Crash, FaultKind::Pause)
+            && self.fault.target == pause.fault.target
+            && pause.event < self.event
+            && pause.span.contains(self.span.from)
+    }
+
     /// Returns whether this is a partition or an outage.
     pub fn blocks_messages(&self) -> bool {
         self.fault.kind == FaultKind::Partition || self.is_outage()

@@ -58,7 +58,7 @@ pub(super) fn ends_with_election(run: &Run, idle: Interval) -> bool {
 /// Returns the intervals that count as downtime. With the user's own faults, those of a leader are the gaps
 /// that the headline adds up.
 pub(super) fn intervals(run: &Run) -> Vec<Interval> {
-    if run.workload().is_leader() && run.chosen_faults().next().is_some() {
+    if run.workload().is_leader() && run.has_chosen_faults() {
         run.gaps_in_work()
     } else {
         run.idle_intervals.clone()

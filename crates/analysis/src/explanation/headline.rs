@@ -138,7 +138,7 @@ impl Headline {
     /// Makes the headline on the worst episode of a custom run count those with the same outcome.
     fn with_repeats(self, run: &Run) -> Headline {
         // A failure that settings repeat in every period would only count how long the run is.
-        let is_gap = matches!(self, Headline::NoLeader(_)) && run.chosen_faults().next().is_some();
+        let is_gap = matches!(self, Headline::NoLeader(_)) && run.has_chosen_faults();
         if !run.has_several_faults() && !is_gap {
             return self;
         }

@@ -252,7 +252,7 @@ impl Succession<'_> {
                 return Some(TakeoverDelay::PartitionedRelease);
             }
             if run.trace.events[obstacle.event].kind == EventKind::LeaderLost
-                && run.chosen_faults().next().is_some()
+                && run.has_chosen_faults()
                 && holder.tenure.span.to.since(obstacle.span.to) < obstacle.span.duration()
             {
                 return Some(TakeoverDelay::Election(obstacle.span.duration()));

@@ -44,6 +44,11 @@ impl Run {
             })
     }
 
+    /// Returns whether any of the [chosen faults](Self::chosen_faults) takes effect.
+    pub(crate) fn has_chosen_faults(&self) -> bool {
+        self.chosen_faults().next().is_some()
+    }
+
     /// Returns whether more than one of the [chosen faults](Self::chosen_faults) takes effect.
     pub fn has_several_faults(&self) -> bool {
         self.chosen_faults().count() > 1
@@ -57,12 +62,7 @@ impl Run {
 
     /// Returns whether `fault` is a pause during which its process crashes.
     pub fn is_cut_short(&self, fault: &ObservedFault) -> bool {
-        fault.fault.kind == FaultKind::Pause
-            && self.chosen_faults().any(|crash| {
-                (crash.fault.kind, crash.fault.target) == (FaultKind::Crash, fault.fault.target)
-                    && fault.event < crash.event
-                    && fault.span.contains(crash.span.from)
-            })
+        self.chosen_faults().any(|crash| crash.cuts_short(fault))
     }
 
     /// Returns whether `fault` is an outage or starts an election.

@@ -138,7 +138,7 @@ impl ChainBuilder<'_> {
         });
         match step.kind {
             StepKind::Rival(_, Rival::Skips { period, missed: Missed::Streak, .. })
-                if skips.count() == 1 && run.chosen_faults().next().is_some() =>
+                if skips.count() == 1 && run.has_chosen_faults() =>
             {
                 rival::skip(run, 0, Missed::One, |other| other == period)
             }

@@ -31,7 +31,7 @@ impl ChainBuilder<'_> {
         let mut faults = EpisodeFaults { run, list: Vec::new() };
         if let Some(index) = chain.tenure {
             let holder = self.holder(index);
-            let is_chosen = run.chosen_faults().next().is_some();
+            let is_chosen = run.has_chosen_faults();
             if is_chosen && holder.halting_fault().is_some_and(|halt| !chain.names(halt)) {
                 chain.complications.extend(ending::late_exit(&holder).or_else(|| holder.halt()));
             }

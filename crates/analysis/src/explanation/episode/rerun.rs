@@ -108,8 +108,7 @@ impl ChainBuilder<'_> {
         let silencing = |run: &Run| {
             let attempt = run.holder_attempt(index)?;
             let last = run.failed_messages(attempt, MessageTopic::Renewal).next_back()?;
-            let has_expired = run.tenures[index].end_reason == Some(LockEndReason::Expired)
-                && attempt.renewals.last() < Some(&last.last);
+            let has_expired = expires(run, index) && attempt.renewals.last() < Some(&last.last);
             has_expired.then_some(run.trace.causes[last.fault])
         };
         outage.is_outage()

@@ -63,7 +63,7 @@ impl Holder<'_> {
             }
             // Nor does one that waits for an election.
             Some((_, Protection::Consensus))
-                if self.attempt.aborted.is_none() && run.chosen_faults().next().is_some() =>
+                if self.attempt.aborted.is_none() && run.has_chosen_faults() =>
             {
                 disruption = self.caused_by(fault)
             }
@@ -288,13 +288,13 @@ impl Holder<'_> {
     fn leeway(&self, expiry: Time) -> Leeway {
         let causes = &self.run.trace.causes;
         let needed_until = self.overdue_write().map_or(self.tenure.span.to, |write| write.at);
-        let has_passed = causes.period_at(self.client, expiry).is_some_and(|period| {
+        let period = causes.period_at(self.client, expiry);
+        let has_passed = period.is_some_and(|period| {
             period.restarted_by.is_none()
                 && period.until <= needed_until
                 && causes.period_at(self.client, period.until) == Some(period)
         });
         let profile = self.run.setup().profile();
-        let period = causes.period_at(self.client, expiry);
         // The grace period is why the lock survives only if the holder is back before its end.
         let renewal = self.attempt.renewals.iter().find(|at| expiry <= **at);
         let back_at = needed_until.min(renewal.copied().unwrap_or(NEVER));
@@ -305,7 +305,7 @@ impl Holder<'_> {
             .filter(|other| period.is_some_and(|period| period.lease.from <= other.lease.from))
             .find_map(|other| other.restarted_by);
         if let Some(fault) = restart
-            && self.run.chosen_faults().next().is_some()
+            && self.run.has_chosen_faults()
             && !profile.is_timed_by_waiters()
         {
             Leeway::Restart(causes[fault].fault.kind)

@@ -2,7 +2,7 @@
 
 use locksim_analysis::explanation::{FaultRole, HarmlessFault, HarmlessReason};
 use locksim_model::causes::ObservedFault;
-use locksim_model::{Duration, Fault, FaultKind, Route, RunEndReason, Start, Target, Time};
+use locksim_model::{Duration, Fault, Route, RunEndReason, Start, Target, Time};
 
 use super::custom::CustomPart;
 use super::{VerdictWriter, sentence};
@@ -33,12 +33,7 @@ impl VerdictWriter<'_> {
 
     /// Returns whether `fault` is a crash during a pause that a step has named.
     pub(super) fn ends_told_pause(&self, fault: &ObservedFault) -> bool {
-        fault.fault.kind == FaultKind::Crash
-            && self.episodes.faults().any(|pause| {
-                (pause.fault.kind, pause.fault.target) == (FaultKind::Pause, fault.fault.target)
-                    && pause.event < fault.event
-                    && pause.span.contains(fault.span.from)
-            })
+        self.episodes.faults().any(|pause| fault.cuts_short(&pause))
     }
 
     /// Describes a fault so that it cannot be taken for one that a step has named.

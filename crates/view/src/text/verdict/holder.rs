@@ -3,9 +3,9 @@
 
 use locksim_analysis::explanation::{
     Chain, Ending, ExpiryCause, Leeway, LockEnd, LockHazard, NodeFailureTiming, Progress,
-    Protection, ReleaseRetries, StepKind,
+    Protection, ReleaseRetries, Step, StepKind,
 };
-use locksim_analysis::run::NEVER;
+use locksim_analysis::run::{ClientAttempt, NEVER};
 use locksim_model::causes::ObservedFault;
 use locksim_model::protocol::Protocol;
 use locksim_model::protocol::Transport;
@@ -185,6 +185,23 @@ impl VerdictWriter<'_> {
         }
     }
 
+    /// Returns whether the story has passed the write of `attempt` before `fault`, with its arrival or with
+    /// another fault since it was sent.
+    fn is_past_write(&self, attempt: &ClientAttempt, fault: &ObservedFault) -> bool {
+        let has_later_fault = self.episodes.faults().any(|earlier| {
+            earlier.fault.target.client() == Some(attempt.id)
+                && earlier.event < fault.event
+                && attempt.write_sent_at.is_some_and(|at| at <= earlier.span.from)
+        });
+        let is_arrival = |step: &Step| match step.kind {
+            StepKind::Ending(writer, Ending::Completes(_) | Ending::ArrivesInTime) => {
+                writer == attempt.id && step.event < fault.event
+            }
+            _ => false,
+        };
+        has_later_fault || self.episodes.iter().flat_map(Chain::parts).any(is_arrival)
+    }
+
     fn fault_of_holder(
         &self,
         holder: ClientId,
@@ -193,18 +210,8 @@ impl VerdictWriter<'_> {
         stops_renewals: bool,
     ) -> String {
         let fault = self.observed_fault(observed);
-        // A fault since the write was sent has already taken the story past that point.
         let attempt = self.run.attempt_at(holder, observed.span.from);
-        let is_past_write = self.episodes.faults().any(|earlier| {
-            earlier.fault.target.client() == Some(holder)
-                && earlier.event < observed.event
-                && attempt.write_sent_at.is_some_and(|at| at <= earlier.span.from)
-        });
-        let has_arrived = self.episodes.iter().flat_map(Chain::parts).any(|step| {
-            matches!(step.kind, StepKind::Ending(writer, Ending::Completes(_) | Ending::ArrivesInTime) if writer == holder)
-                && step.event < observed.event
-        });
-        let is_told = (is_past_write || has_arrived) && progress == Progress::Wrote;
+        let is_told = progress == Progress::Wrote && self.is_past_write(attempt, observed);
         let subject = if self.ends_told_pause(observed) {
             format!("still paused, {holder}")
         } else {
